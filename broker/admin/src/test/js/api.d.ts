@@ -141,6 +141,14 @@ declare namespace Api {
       request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; format?: "json" | "jsonl" | "csv" | null; until?: string | null; committedOnly?: boolean; };
       response: never;
     };
+    "GET /topics/{topic}/strays": {
+      request: { topic: string; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
+      response: TopicStrayPage;
+    };
+    "GET /topics/{topic}/strays/records": {
+      request: { topic: string; node: number; name: string; offset?: string | null; };
+      response: StrayRecordPage;
+    };
     "POST /topics/{topic}/records": {
       request: { topic: string; partition?: number | null; key?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; headers?: Array<{ key: string; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; }>; };
       response: Produced;
@@ -704,6 +712,11 @@ declare namespace Api {
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }
+  interface StrayRecordPage {
+    lines: Array<string>;
+    nextOffset: string | null;
+    corrupt: boolean;
+  }
   interface TopicConfig {
     name: string;
     value: string | null;
@@ -778,6 +791,20 @@ declare namespace Api {
   }
   interface TopicSegmentPage {
     items: Array<TopicSegment>;
+    total: number;
+    unavailableNodes: Array<UnavailableNode>;
+  }
+  interface TopicStray {
+    node: number;
+    name: string;
+    partition: number;
+    firstOffset: string;
+    endOffset: string;
+    createdMs: number;
+    expiresAtMs: number;
+  }
+  interface TopicStrayPage {
+    items: Array<TopicStray>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }

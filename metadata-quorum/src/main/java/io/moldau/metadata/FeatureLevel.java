@@ -112,10 +112,13 @@ public enum FeatureLevel {
     IMPAIRMENTS_IN_RESTORES(14),
 
     /// A command carries the [Role] in which it was submitted, and is rejected if that has ended.
-    ROLE_EPOCHS(15);
+    ROLE_EPOCHS(15),
+
+    /// A partition without an in-sync or eligible replica elects the one with the best log.
+    LOG_COMPARISONS(16);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 15;
+    public static final int NEWEST = 16;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

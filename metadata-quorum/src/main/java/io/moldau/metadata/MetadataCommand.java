@@ -1,6 +1,8 @@
 package io.moldau.metadata;
 
 import io.moldau.env.HostPort;
+import io.moldau.metadata.election.FormerLeadership;
+import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.share.ShareGroupChange;
 import io.moldau.metadata.share.SharePartitionUpdate;
 import io.moldau.metadata.share.ShareStartOffset;
@@ -455,6 +457,27 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /// The commands that require [FeatureLevel#LOG_COMPARISONS].
+    sealed interface ComparisonCommand extends MetadataCommand {}
+
+    /// Reports a node's logs of partitions that [compare them][PartitionImage#isComparingLogs()].
+    /// The last answer that an election needs elects the leader.
+    ///
+    /// @param nowMs the wall-clock time
+    record ReportLogs(int nodeId, long nodeEpoch, long nowMs, List<ReportedLog> logs)
+            implements ComparisonCommand {}
+
+    /// Elects a leader for each partition that may do without the replicas that have not answered.
+    record EndComparisons(List<ComparedPartition> partitions) implements ComparisonCommand {}
+
+    /// @param leaderEpoch the epoch in which the partition has no leader; it is skipped in any
+    ///   other
+    record ComparedPartition(PartitionId id, int leaderEpoch) {}
+
+    /// One log within [ReportLogs].
+    record ReportedLog(
+            ComparedPartition partition, LogRange log, @Nullable FormerLeadership former) {}
+
     /// Starts or cancels partition reassignments.
     ///
     /// @param manual true if a client chose the targets, which pins the partitions
@@ -625,7 +648,8 @@ public sealed interface MetadataCommand {
     enum ElectionType {
         /// The first replica, if it is in sync.
         PREFERRED,
-        /// Any live replica if the partition has no leader, even if acknowledged records are lost.
+        /// The best live replica if the partition has no leader, even if acknowledged records are
+        /// lost.
         UNCLEAN
     }
 

@@ -189,6 +189,7 @@ public final class OffsetTable implements CommittedOffsets {
                     MetadataCommand.SetObserverOnly _,
                     MetadataCommand.SetImpairments _,
                     MetadataCommand.ElectLeaders _,
+                    MetadataCommand.ComparisonCommand _,
                     MetadataCommand.AlterReassignments _,
                     MetadataCommand.InitProducerId _,
                     MetadataCommand.AddPartitionsToTxn _,

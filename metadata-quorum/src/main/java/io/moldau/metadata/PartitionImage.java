@@ -1,7 +1,10 @@
 package io.moldau.metadata;
 
+import io.moldau.metadata.election.LogComparison;
+import io.moldau.metadata.election.PossibleLoss;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The replicas, leader and ISR of a partition.
 ///
@@ -17,6 +20,9 @@ import java.util.List;
 ///   the ISR and the ELR are empty
 /// @param addingReplicas the replicas that a reassignment is adding; empty if none is in progress
 /// @param removingReplicas the replicas that are removed when the reassignment completes
+/// @param comparison null unless the ISR is below `min.insync.replicas` and a replica has left it
+///   with a possible loss, or an unclean election is in progress
+/// @param possibleLoss null unless a leader was once elected by a comparison of logs
 public record PartitionImage(
         int leader,
         int leaderEpoch,
@@ -26,8 +32,35 @@ public record PartitionImage(
         List<Integer> elr,
         List<Integer> lastKnownElr,
         List<Integer> addingReplicas,
-        List<Integer> removingReplicas) {
+        List<Integer> removingReplicas,
+        @Nullable LogComparison comparison,
+        @Nullable PossibleLoss possibleLoss) {
     public static final int NO_LEADER = -1;
+
+    /// Creates a partition whose logs have never been compared.
+    public PartitionImage(
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> replicas,
+            List<Integer> isr,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            List<Integer> addingReplicas,
+            List<Integer> removingReplicas) {
+        this(
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                replicas,
+                isr,
+                elr,
+                lastKnownElr,
+                addingReplicas,
+                removingReplicas,
+                null,
+                null);
+    }
 
     /// Creates a partition that is not being reassigned.
     public PartitionImage(
@@ -65,7 +98,14 @@ public record PartitionImage(
                 elr,
                 lastKnownElr,
                 addingReplicas,
-                removingReplicas);
+                removingReplicas,
+                comparison,
+                possibleLoss);
+    }
+
+    /// Returns true while the replicas must report their logs for an election.
+    public boolean isComparingLogs() {
+        return leader == NO_LEADER && comparison != null;
     }
 
     /// Returns true from the start of a reassignment until it completes or is cancelled.
@@ -86,7 +126,7 @@ public record PartitionImage(
     /// Returns true if there is no leader, and no replica is known to have the records. Starting a
     /// node does not help then.
     public boolean needsUncleanElection() {
-        return leader == NO_LEADER && elr.isEmpty() && lastKnownElr.isEmpty();
+        return leader == NO_LEADER && elr.isEmpty() && lastKnownElr.isEmpty() && comparison == null;
     }
 
     /// Returns true if the ISR is smaller than the replication factor. As in Kafka, a reassignment

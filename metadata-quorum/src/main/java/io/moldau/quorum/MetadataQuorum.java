@@ -314,6 +314,12 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
         return published.offsets();
     }
 
+    /// Returns the last image that the node's previous process had stored, and releases it. The
+    /// image is empty if this node has not applied that entry, as after receiving a snapshot.
+    public ClusterImage takeFormerImage() {
+        return published.takeFormerImage();
+    }
+
     /// Passes the current image to `begin` and registers `listener` for every later image. No image
     /// is published on this node while `begin` runs.
     public void follow(Consumer<ClusterImage> begin, ImageListener listener) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,9 @@ final class PublishedState {
     private volatile ClusterImage image = ClusterImage.empty();
     private volatile CommittedOffsets offsets = new MetadataState().offsets();
 
+    private final AtomicReference<ClusterImage> formerImage =
+            new AtomicReference<>(ClusterImage.empty());
+
     PublishedState() {
         this(task -> Thread.ofPlatform().name("quorum-publish").daemon(true).start(task));
     }
@@ -45,6 +49,14 @@ final class PublishedState {
 
     CommittedOffsets offsets() {
         return offsets;
+    }
+
+    void setFormerImage(ClusterImage stored) {
+        formerImage.set(stored);
+    }
+
+    ClusterImage takeFormerImage() {
+        return formerImage.getAndSet(ClusterImage.empty());
     }
 
     void listen(ImageListener listener) {

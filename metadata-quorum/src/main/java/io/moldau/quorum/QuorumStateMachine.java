@@ -76,6 +76,10 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
 
     private final @Nullable SnapshotFile restoredFrom;
     private final long appliedBeforeStart;
+
+    /// The last index that the previous process had stored.
+    private final long storedIndex;
+
     private final StateMachineContext context;
     private final QuorumDirectory directory;
     private final RaftStorageSync storageSync;
@@ -112,7 +116,8 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
             Restored restored,
             StateMachineContext context,
             QuorumDirectory directory,
-            int snapshotThreshold) {
+            int snapshotThreshold)
+            throws IOException {
         this.schedule = new SnapshotSchedule(snapshotThreshold);
         this.directory = directory;
         this.storageSync = directory.storageSync();
@@ -120,6 +125,12 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
         this.appliedBatches = restored.content().appliedBatches();
         this.restoredFrom = restored.snapshot();
         this.appliedBeforeStart = directory.identity().syncedIndex().orElse(-1);
+        this.storedIndex =
+                directory.identity().voters().isEmpty()
+                        ? -1
+                        : Math.max(
+                                directory.lastLogIndex(),
+                                restoredFrom == null ? -1 : restoredFrom.index());
         this.context = context;
     }
 
@@ -139,6 +150,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
             purgeIndex = position.getIndex();
             setLastAppliedTermIndex(position);
             context.applied().reached(restoredFrom.index());
+            keepFormerImage();
         }
         context.published().publish(state);
     }
@@ -314,7 +326,14 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     private void markApplied(LogEntryProto entry) {
         position = TermIndex.valueOf(entry);
         publish();
+        keepFormerImage();
         context.applied().reached(entry.getIndex());
+    }
+
+    private void keepFormerImage() {
+        if (position.getIndex() == storedIndex) {
+            context.published().setFormerImage(state.image());
+        }
     }
 
     /// The image's index does not count unwritten entries, because files that store it are
@@ -332,6 +351,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
             super.notifyTermIndexUpdated(term, index);
             if (index > position.getIndex()) {
                 position = TermIndex.valueOf(term, index);
+                keepFormerImage();
             }
             serveCaptureRequest();
             applyUnwritten();

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.IsrMember;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataCommand.ReportLogs;
+import io.moldau.metadata.MetadataCommand.ReportedLog;
 import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.Outcome.Accepted;
 import io.moldau.metadata.Outcome.Rejected;
+import io.moldau.metadata.election.FormerLeadership;
+import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,5 +108,28 @@ public final class Images {
 
     public static Errors error(MetadataCommand command, ClusterImage image) {
         return rejection(command, image).error();
+    }
+
+    /// Lets the given nodes report logs of equal records for partition 0 of a topic.
+    public static ClusterImage afterReports(String topic, ClusterImage image, int... nodes) {
+        var log = new LogRange(0, 0, 5, List.of(new LogRange.Epoch(0, 0)));
+        for (int node : nodes) {
+            image = after(report(node, topic, log, null, image), image);
+        }
+        return image;
+    }
+
+    public static ReportLogs report(
+            int node,
+            String topic,
+            LogRange log,
+            @Nullable FormerLeadership former,
+            ClusterImage image) {
+        var partition =
+                new ComparedPartition(
+                        new PartitionId(image.topic(topic).id(), 0),
+                        image.partition(topic, 0).leaderEpoch());
+        return new ReportLogs(
+                node, epoch(node, image), 1_000, List.of(new ReportedLog(partition, log, former)));
     }
 }

@@ -53,6 +53,7 @@ class ThreeNodeControllerTest {
                     SETTINGS.offsetsReplicationFactor(),
                     SETTINGS.transactionsReplicationFactor(),
                     SETTINGS.finalizeAfterMs(),
+                    SETTINGS.recoveryTimeoutMs(),
                     HealthSettings.DEFAULTS);
 
     @TempDir Path temp;

@@ -58,6 +58,11 @@ public interface Disk {
         return false;
     }
 
+    /// Creates a hard link to `existing`. Returns false if the file system has none.
+    default boolean tryLink(Path link, Path existing) {
+        return false;
+    }
+
     void createDirectories(Path directory);
 
     /// Renames atomically, replacing `target` if it exists.

@@ -139,6 +139,12 @@ public final class PinnedDisk implements Disk {
     }
 
     @Override
+    public boolean tryLink(Path link, Path existing) {
+        verify();
+        return disk.tryLink(link, existing);
+    }
+
+    @Override
     public void createDirectories(Path directory) {
         verify();
         disk.createDirectories(directory);

@@ -111,6 +111,16 @@ enum SystemDisk implements Disk {
     }
 
     @Override
+    public boolean tryLink(Path link, Path existing) {
+        try {
+            Files.createLink(link, existing);
+            return true;
+        } catch (IOException | UnsupportedOperationException _) {
+            return false;
+        }
+    }
+
+    @Override
     public void createDirectories(Path directory) {
         unchecked(() -> Files.createDirectories(directory));
     }

@@ -27,6 +27,7 @@ record NodeTimeouts(int factor) {
                 defaults.offsetsReplicationFactor(),
                 defaults.transactionsReplicationFactor(),
                 defaults.finalizeAfterMs(),
+                factor * defaults.recoveryTimeoutMs(),
                 new HealthSettings(
                         factor * health.stallTimeoutMs(),
                         factor * health.slowThresholdMs(),

@@ -192,6 +192,16 @@ final class DataLossFaults {
         }
     }
 
+    /// A node returns at once, soon, or so late that the others may go on without it.
+    void cutPower(SimRandom random) {
+        for (var node : cluster.nodes()) {
+            Arrays.fill(mayLackData[node.id()], true);
+            node.losePower();
+            processFaults.restartIn(
+                    node, random.chance(0.2) ? random.between(500, 3000) : random.between(1, 300));
+        }
+    }
+
     private boolean canLoseData(int id) {
         for (int partition = 0; partition < cluster.scenario().logCount(); partition++) {
             int lost = 1;

@@ -80,6 +80,7 @@ final class SimNemesis {
         switch (fault) {
             case KILL -> processFaults.kill(node, random);
             case POWER_LOSS, TRUNCATION, DISK_LOSS -> dataLossFaults.loseData(node, random, fault);
+            case POWER_CUT -> dataLossFaults.cutPower(random);
             case SHUTDOWN -> processFaults.shutDown(node, random);
             case PAUSE -> pause(node, random);
             case PARTITION -> cutLink(node.id(), random);

@@ -64,7 +64,8 @@ public final class Simulation {
                         "broker.tiering",
                         "broker.backup",
                         "broker.txn",
-                        "broker.disk")) {
+                        "broker.disk",
+                        "quorum.controller.ComparisonTimer")) {
             Logging.setLevel("io.moldau." + loggerName, Optional.of(LogThreshold.OFF));
         }
         Logging.setLevel("org.apache.kafka.clients", Optional.of(LogThreshold.OFF));

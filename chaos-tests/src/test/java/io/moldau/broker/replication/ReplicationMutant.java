@@ -14,6 +14,7 @@ import io.moldau.env.sim.DiskOperation;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.log.EpochEnd;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.IsrMember;
 import io.moldau.metadata.PartitionImage;
 import java.nio.file.Path;
@@ -94,6 +95,13 @@ public enum ReplicationMutant implements MutationHooks {
         @Override
         public boolean reportsUncleanShutdown() {
             return false;
+        }
+    },
+    /// After a power cut, elects the last known leader without comparing the logs, as Kafka does.
+    ELECTS_THE_LAST_KNOWN_LEADER(null, null) {
+        @Override
+        public int featureLevel() {
+            return FeatureLevel.LOG_COMPARISONS.number() - 1;
         }
     },
     /// Records the machine's reboot locally before the cluster knows of it. If the node is killed

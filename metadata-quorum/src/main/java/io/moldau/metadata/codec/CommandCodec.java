@@ -145,6 +145,10 @@ public final class CommandCodec {
                     proto.getSetObserverOnlyBuilder().setNodeId(id).setObserverOnly(observerOnly);
             case MetadataCommand.SetImpairments set ->
                     proto.setSetImpairments(ImpairmentCodec.encode(set));
+            case MetadataCommand.ReportLogs report ->
+                    proto.setReportLogs(ComparisonCodec.encode(report));
+            case MetadataCommand.EndComparisons end ->
+                    proto.setEndComparisons(ComparisonCodec.encode(end));
             case ElectLeaders elect -> proto.setElectLeaders(LeaderCommandCodec.encode(elect));
             case AlterReassignments alter ->
                     proto.setAlterReassignments(LeaderCommandCodec.encode(alter));
@@ -237,6 +241,8 @@ public final class CommandCodec {
                             proto.getSetObserverOnly().getNodeId(),
                             proto.getSetObserverOnly().getObserverOnly());
             case SET_IMPAIRMENTS -> ImpairmentCodec.decode(proto.getSetImpairments());
+            case REPORT_LOGS -> ComparisonCodec.decode(proto.getReportLogs());
+            case END_COMPARISONS -> ComparisonCodec.decode(proto.getEndComparisons());
             case ELECT_LEADERS -> LeaderCommandCodec.decode(proto.getElectLeaders());
             case ALTER_REASSIGNMENTS -> LeaderCommandCodec.decode(proto.getAlterReassignments());
             case INIT_PRODUCER_ID -> TransactionCodec.decode(proto.getInitProducerId());

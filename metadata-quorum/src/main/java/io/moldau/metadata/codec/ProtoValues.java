@@ -136,6 +136,12 @@ public final class ProtoValues {
                         .addAllLastKnownElr(partition.lastKnownElr())
                         .addAllAddingReplicas(partition.addingReplicas())
                         .addAllRemovingReplicas(partition.removingReplicas());
+        if (partition.comparison() != null) {
+            proto.setComparison(ComparisonCodec.encode(partition.comparison()));
+        }
+        if (partition.possibleLoss() != null) {
+            proto.setPossibleLoss(ComparisonCodec.encode(partition.possibleLoss()));
+        }
         return partition.isr().equals(partition.replicas())
                 ? proto.setAllInSync(true).build()
                 : proto.addAllIsr(partition.isr()).build();
@@ -152,7 +158,9 @@ public final class ProtoValues {
                 List.copyOf(proto.getElrList()),
                 List.copyOf(proto.getLastKnownElrList()),
                 List.copyOf(proto.getAddingReplicasList()),
-                List.copyOf(proto.getRemovingReplicasList()));
+                List.copyOf(proto.getRemovingReplicasList()),
+                proto.hasComparison() ? ComparisonCodec.decode(proto.getComparison()) : null,
+                proto.hasPossibleLoss() ? ComparisonCodec.decode(proto.getPossibleLoss()) : null);
     }
 
     static Topic toProto(TopicImage topic) {

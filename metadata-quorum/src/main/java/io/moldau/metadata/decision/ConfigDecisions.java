@@ -61,7 +61,7 @@ public final class ConfigDecisions {
     /// leader.
     private static ClusterImage reevaluatePartitions(ClusterImage image, ConfigResource resource) {
         Predicate<PartitionImage> isAffected =
-                image.hasImpairedNodes() ? _ -> true : ConfigDecisions::isLeaderlessOrHasElr;
+                image.hasImpairedNodes() ? _ -> true : ConfigDecisions::isLeaderlessOrHasCandidates;
         if (resource.type() != ConfigResource.Type.TOPIC) {
             return BulkPartitionUpdate.apply(image, isAffected, _ -> {});
         }
@@ -70,8 +70,10 @@ public final class ConfigDecisions {
         return changed == null ? image : new ImageEdit(image).put(changed).build();
     }
 
-    private static boolean isLeaderlessOrHasElr(PartitionImage partition) {
-        return partition.leader() == PartitionImage.NO_LEADER || !partition.elr().isEmpty();
+    private static boolean isLeaderlessOrHasCandidates(PartitionImage partition) {
+        return partition.leader() == PartitionImage.NO_LEADER
+                || !partition.elr().isEmpty()
+                || partition.comparison() != null;
     }
 
     private static Outcome.@Nullable Rejected checkResource(

@@ -98,6 +98,10 @@ public final class FeatureDecisions {
                 && !image.supports(FeatureLevel.REPLICA_REPAIRS)) {
             return levelTooLow("The report of a lost log requires");
         }
+        if (command instanceof MetadataCommand.ComparisonCommand
+                && !image.supports(FeatureLevel.LOG_COMPARISONS)) {
+            return levelTooLow("The comparison of logs requires");
+        }
         if (command instanceof MetadataCommand.SetImpairments
                 && !image.supports(FeatureLevel.IMPAIRMENTS)) {
             return levelTooLow("Impairments require");

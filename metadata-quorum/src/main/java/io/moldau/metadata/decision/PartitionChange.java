@@ -8,15 +8,20 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.election.LogComparison;
+import io.moldau.metadata.election.LogReport;
+import io.moldau.metadata.election.PossibleLoss;
 import io.moldau.metadata.placement.LeaderChoice;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 
 /// Computes the next state of one partition, like Kafka's `PartitionChangeBuilder`. The caller
 /// first specifies the changes; [#build()] then completes a reassignment that has reached its
@@ -43,9 +48,14 @@ public final class PartitionChange {
     private int leader;
     private int preferred = NO_LEADER;
     private int failedNode = NO_LEADER;
+    private int lostLogNode = NO_LEADER;
     private boolean isUncleanRequested;
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
+    private @Nullable PossibleLoss possibleLoss;
+
+    /// Created on demand, because this class runs for every partition of a fenced node.
+    private @Nullable ComparisonEdit comparison;
 
     public PartitionChange(
             TopicImage topic, int index, PartitionImage before, PartitionRules rules) {
@@ -61,6 +71,33 @@ public final class PartitionChange {
         elr = before.elr();
         lastLeader = before.lastKnownElr();
         leader = before.leader();
+        possibleLoss = before.possibleLoss();
+        comparison = before.comparison() == null ? null : new ComparisonEdit(before.comparison());
+    }
+
+    private ComparisonEdit comparison() {
+        if (comparison == null) {
+            comparison = new ComparisonEdit(null);
+        }
+        return comparison;
+    }
+
+    /// The state of an internal topic is in the quorum, so its partitions do not wait for answers.
+    private boolean comparesLogs() {
+        return rules.comparesLogs() && !isInternal && replicas.size() > 1;
+    }
+
+    PartitionChange withReport(LogReport report) {
+        if (replicas.contains(report.nodeId())) {
+            comparison().add(report);
+        }
+        return this;
+    }
+
+    /// Stops waiting for the replicas that have not reported their logs.
+    PartitionChange withoutAbsentReplicas() {
+        comparison().endWait();
+        return this;
     }
 
     PartitionId partition() {
@@ -85,6 +122,9 @@ public final class PartitionChange {
     /// Removes a node that may have lost the end of its log from the ISR and the ELR.
     PartitionChange withoutUnclean(int nodeId) {
         excludedFromElr.add(nodeId);
+        if (comparison != null) {
+            comparison.removeReport(nodeId);
+        }
         return without(nodeId);
     }
 
@@ -97,6 +137,7 @@ public final class PartitionChange {
         if (replicas.size() > 1 && !isOnlyOriginal) {
             lastLeader = minus(lastLeader, nodeId);
             leader = leader == nodeId ? NO_LEADER : leader;
+            lostLogNode = nodeId;
         }
         return withoutUnclean(nodeId);
     }
@@ -153,7 +194,8 @@ public final class PartitionChange {
         return this;
     }
 
-    /// Allows any live replica to be elected if there is no clean candidate.
+    /// Allows any live replica to be elected if there is no clean candidate. If logs are compared,
+    /// the election takes place when the live replicas have reported theirs.
     public PartitionChange allowUncleanElection() {
         isUncleanRequested = true;
         return this;
@@ -173,6 +215,9 @@ public final class PartitionChange {
         removeIneligibleFromIsr();
         maybeCompleteReassignment();
         updateElr();
+        if (comparison != null && (bumpLeaderEpoch || !replicas.containsAll(before.replicas()))) {
+            comparison.removeReports(); // They belong to one leader epoch.
+        }
         int newLeader = electLeader();
         check(
                 newLeader == NO_LEADER || isr.contains(newLeader),
@@ -180,8 +225,10 @@ public final class PartitionChange {
                 newLeader);
         removeImpairedFromIsr(newLeader);
         lastLeader = newLeader == NO_LEADER ? lastKnownLeader() : List.of();
+        var newComparison = buildComparison(newLeader);
         if (newLeader == before.leader()
                 && !bumpLeaderEpoch
+                && Objects.equals(newComparison, before.comparison())
                 && !bumpPartitionEpoch
                 && isUnchanged()) {
             return before;
@@ -198,7 +245,24 @@ public final class PartitionChange {
                 List.copyOf(elr),
                 List.copyOf(lastLeader),
                 List.copyOf(adding),
-                List.copyOf(removing));
+                List.copyOf(removing),
+                newComparison,
+                possibleLoss);
+    }
+
+    private @Nullable LogComparison buildComparison(int newLeader) {
+        if (comparison == null || !comparesLogs()) {
+            return null;
+        }
+        if (newLeader == NO_LEADER) {
+            return comparison.members().isEmpty() && !mayElectUnclean(lastLeader)
+                    ? null
+                    : comparison.build();
+        }
+        comparison.members().removeAll(isr);
+        return isr.size() >= effectiveMinIsr() || comparison.members().isEmpty()
+                ? null
+                : new LogComparison(List.copyOf(comparison.members()), List.of(), false);
     }
 
     private boolean isUnchanged() {
@@ -249,6 +313,7 @@ public final class PartitionChange {
     private void updateElr() {
         if (isr.size() >= effectiveMinIsr()) {
             elr = List.of();
+            comparison = null;
             return;
         }
         var eligible = new ArrayList<Integer>();
@@ -256,9 +321,14 @@ public final class PartitionChange {
             boolean wasInIsrOrElr = before.elr().contains(id) || before.isr().contains(id);
             if (wasInIsrOrElr && !isr.contains(id) && !excludedFromElr.contains(id)) {
                 eligible.add(id);
+            } else if (wasInIsrOrElr && !isr.contains(id) && comparesLogs()) {
+                comparison().members().add(id);
             }
         }
         elr = eligible;
+        if (comparison != null) {
+            comparison.members().removeIf(id -> id == lostLogNode || !replicas.contains(id));
+        }
     }
 
     private int effectiveMinIsr() {
@@ -292,6 +362,9 @@ public final class PartitionChange {
             return electAsOnlyIsrMember(eligible.getAsInt());
         }
         var last = lastKnownLeader();
+        if (comparesLogs()) {
+            return electByLogs(last);
+        }
         if (elr.isEmpty() && !last.isEmpty() && mayLead(last.getFirst())) {
             return electAsOnlyIsrMember(last.getFirst());
         }
@@ -304,6 +377,43 @@ public final class PartitionChange {
         return failedNode == before.leader() && rules.live(failedNode) && noBetterCandidate
                 ? electAsOnlyIsrMember(failedNode)
                 : NO_LEADER;
+    }
+
+    private int electByLogs(List<Integer> last) {
+        var edit = comparison();
+        if (isUncleanRequested) {
+            edit.request();
+        }
+        boolean isUnclean = mayElectUnclean(last);
+        if (failedNode == before.leader() && rules.live(failedNode)) {
+            boolean hasRival =
+                    !elr.contains(failedNode)
+                            && (!elr.isEmpty()
+                                    || edit.members().stream().anyMatch(id -> id != failedNode));
+            if (!hasRival && !(isUnclean && replicas.stream().anyMatch(this::mayLead))) {
+                return electAsOnlyIsrMember(failedNode);
+            }
+            elr = minus(elr, failedNode); // Otherwise the next change would elect it again.
+            edit.members().add(failedNode);
+        }
+        if (elr.isEmpty() && edit.members().isEmpty()) {
+            edit.members().addAll(last);
+        }
+        var best = edit.bestLog(replicas, elr, last, rules, isUnclean);
+        var owner =
+                LeaderChoice.leader(
+                        replicas,
+                        best == null ? List.of() : best.owners(),
+                        this::mayLead,
+                        health::severity);
+        if (best == null || owner.isEmpty()) {
+            return NO_LEADER;
+        }
+        possibleLoss =
+                PossibleLoss.of(best, before.leaderEpoch() + 1, edit.timestampMs(), possibleLoss);
+        comparison = null;
+        elr = List.of(); // Its log becomes authoritative.
+        return electAsOnlyIsrMember(owner.getAsInt());
     }
 
     /// Returns true in the common case, in which the other replicas need not be compared.
@@ -350,6 +460,7 @@ public final class PartitionChange {
     /// decide whether records are lost, so only a requested election skips a better candidate.
     private boolean mayElectUnclean(List<Integer> last) {
         return isUncleanRequested
+                || (comparison != null && comparison.isRequested())
                 || (rules.uncleanElections()
                         && elr.stream().noneMatch(rules.kafkaImport()::isAwaited)
                         && last.stream().noneMatch(rules.kafkaImport()::isAwaited));

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 ///   smaller
 /// @param uncleanElections `unclean.leader.election.enable`
 /// @param countsAddingReplicas see [#countsAddingReplicas(ClusterImage)]
+/// @param comparesLogs see [FeatureLevel#LOG_COMPARISONS]
 public record PartitionRules(
         Map<Integer, NodeImage> nodes,
         ImportImage kafkaImport,
         int minIsr,
         boolean uncleanElections,
-        boolean countsAddingReplicas) {
+        boolean countsAddingReplicas,
+        boolean comparesLogs) {
     private static final ConfigResource CLUSTER_DEFAULTS =
             new ConfigResource(ConfigResource.Type.BROKER, "");
 
@@ -37,7 +39,8 @@ public record PartitionRules(
                 image.kafkaImport(),
                 parseMinIsr(minIsr),
                 Boolean.parseBoolean(unclean),
-                countsAddingReplicas(image));
+                countsAddingReplicas(image),
+                image.supports(FeatureLevel.LOG_COMPARISONS));
     }
 
     /// Returns true if the replicas that a reassignment is adding count toward the number of

@@ -281,6 +281,8 @@ public final class TrashDecisions {
                 before.elr().stream().filter(id -> id != nodeId).toList(),
                 lastKnown,
                 before.addingReplicas(),
-                before.removingReplicas());
+                before.removingReplicas(),
+                null,
+                before.possibleLoss());
     }
 }

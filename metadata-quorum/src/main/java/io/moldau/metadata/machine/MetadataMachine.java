@@ -40,6 +40,7 @@ import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.backup.command.BackupDecisions;
 import io.moldau.metadata.backup.command.RestoreDecisions;
 import io.moldau.metadata.balancer.command.BalancerDecisions;
+import io.moldau.metadata.decision.ComparisonDecisions;
 import io.moldau.metadata.decision.ConfigDecisions;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.FeatureDecisions;
@@ -102,6 +103,7 @@ public final class MetadataMachine {
             case AlterPartition change -> LeaderDecisions.alterPartition(change, image);
             case AlterPartitionBatch changes -> LeaderDecisions.alterPartitions(changes, image);
             case LeaveIsr leave -> LeaderDecisions.leaveIsr(leave, image);
+            case MetadataCommand.ComparisonCommand step -> ComparisonDecisions.decide(step, image);
             case ElectLeaders elect -> LeaderDecisions.elect(elect, image);
             case AlterReassignments alter -> ReassignmentDecisions.alter(alter, image);
             case AlterConfigs alter -> ConfigDecisions.alter(alter, image);

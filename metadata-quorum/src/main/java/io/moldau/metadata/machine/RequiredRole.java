@@ -62,6 +62,7 @@ public enum RequiredRole {
                     MetadataCommand.FenceNode _,
                     MetadataCommand.BeginControlledShutdown _,
                     MetadataCommand.SetImpairments _,
+                    MetadataCommand.EndComparisons _,
                     MetadataCommand.RequireFeatureLevel _,
                     MetadataCommand.RemoveExpiredTokens _ ->
                     CONTROLLER;
@@ -71,6 +72,7 @@ public enum RequiredRole {
                     MetadataCommand.AlterPartition _,
                     MetadataCommand.AlterPartitionBatch _,
                     MetadataCommand.LeaveIsr _,
+                    MetadataCommand.ReportLogs _,
                     MetadataCommand.SaveSharePartitions _ ->
                     OWN_EPOCH;
             case MetadataCommand.SetClusterId _,

@@ -32,6 +32,7 @@ public final class ControllerCore {
     private final VoterSetManager voters;
     private final InternalTopicExpander internalTopics;
     private final GroupCoordinatorElector groupCoordinators;
+    private final ComparisonTimer comparisons;
     private final FeatureFinalizer features;
     private ClusterImage image = ClusterImage.empty();
 
@@ -44,6 +45,7 @@ public final class ControllerCore {
         voters = new VoterSetManager(nodeId, settings, liveness);
         internalTopics = new InternalTopicExpander(settings, requests);
         groupCoordinators = new GroupCoordinatorElector(settings, requests);
+        comparisons = new ComparisonTimer(settings, requests);
         features = new FeatureFinalizer(settings, requests);
     }
 
@@ -91,6 +93,7 @@ public final class ControllerCore {
                 voters.tick(image, nowMs, effects);
                 internalTopics.tick(image, nowMs, effects);
                 groupCoordinators.tick(image, nowMs, effects);
+                comparisons.tick(image, nowMs, effects);
                 features.tick(image, nowMs, effects);
             }
         }

@@ -16,6 +16,8 @@ package io.moldau.quorum.controller;
 ///   `__transaction_state`
 /// @param finalizeAfterMs `cluster.upgrade.finalize.after.ms`: how long all nodes must have
 ///   supported a feature level before it is finalized; -1 leaves finalization to an operator
+/// @param recoveryTimeoutMs `unclean.recovery.timeout.ms`: how long an election that compares logs
+///   waits for the replicas that have not answered
 public record ControllerSettings(
         long sessionTimeoutMs,
         long reconnectGraceMs,
@@ -25,8 +27,18 @@ public record ControllerSettings(
         int offsetsReplicationFactor,
         int transactionsReplicationFactor,
         long finalizeAfterMs,
+        long recoveryTimeoutMs,
         HealthSettings health) {
     public static final ControllerSettings DEFAULTS =
             new ControllerSettings(
-                    2000, 500, 600_000, true, 300_000, 3, 3, 86_400_000, HealthSettings.DEFAULTS);
+                    2000,
+                    500,
+                    600_000,
+                    true,
+                    300_000,
+                    3,
+                    3,
+                    86_400_000,
+                    10_000,
+                    HealthSettings.DEFAULTS);
 }

@@ -206,6 +206,12 @@ public final class QuorumDirectory implements AutoCloseable {
         return logReaches(group, index);
     }
 
+    /// Returns the index of the last entry in the log, or -1. Must be called before Ratis starts.
+    public long lastLogIndex() throws IOException {
+        var last = segments().stream().max(Comparator.comparingLong(Segment::start));
+        return last.isEmpty() ? -1 : last.get().lastIndex();
+    }
+
     private static boolean logReaches(Path group, long index) throws IOException {
         var last =
                 segments(group.resolve("current")).stream()

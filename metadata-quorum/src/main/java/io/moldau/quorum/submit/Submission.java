@@ -37,6 +37,7 @@ public record Submission(
     public static boolean isUrgent(@Nullable MetadataCommand command) {
         return command instanceof FenceNode
                 || command instanceof ElectLeaders
+                || command instanceof MetadataCommand.ComparisonCommand
                 || command instanceof BeginControlledShutdown
                 || command instanceof SetImpairments
                 || command instanceof RegisterNode

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.moldau.env.InvariantError;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -20,6 +21,7 @@ import io.moldau.proto.metadata.Command;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,12 +90,27 @@ final class RandomCommands {
                     command instanceof CommitOffsets commit
                             ? new MetadataCommand.CommitBlock(commit.toBlock())
                             : command;
-            return MetadataMachine.decide(decided, image).outcome() instanceof Outcome.Rejected
+            var decision = MetadataMachine.decide(decided, image);
+            return decision.outcome() instanceof Outcome.Rejected
+                            || repeatsTopicId(decision.image())
                     ? Optional.empty()
                     : Optional.of(command);
         } catch (RuntimeException malformed) {
             return Optional.empty();
+        } catch (InvariantError contradiction) {
+            if (encoded.hasLoadRestoredMetadata()) { // The entries of one backup agree with each
+                // other.
+                return Optional.empty();
+            }
+            throw contradiction;
         }
+    }
+
+    /// The ID of a new topic is random, so no node submits that of another topic.
+    private static boolean repeatsTopicId(ClusterImage image) {
+        var ids = new HashSet<Object>();
+        return !image.topics().stream()
+                .allMatch(topic -> ids.add(topic.id()) && !image.trash().contains(topic.id()));
     }
 
     private void readRecords(MetadataState state) throws IOException {

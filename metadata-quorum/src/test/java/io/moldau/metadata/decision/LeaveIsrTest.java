@@ -207,7 +207,7 @@ class LeaveIsrTest {
 
     @Test
     void aLastLeaderWithoutItsLogWaitsForTheNextReplica() {
-        restartLastLeader(FeatureLevel.NEWEST);
+        restartLastLeader(FeatureLevel.REPLICA_REPAIRS.number());
 
         image = after(lostLog(1), image);
         image = after(unfence(1, image), image);
@@ -218,7 +218,7 @@ class LeaveIsrTest {
 
     @Test
     void aLastLeaderWithoutItsLogDoesNotWaitForARemovedNode() {
-        restartLastLeader(FeatureLevel.NEWEST);
+        restartLastLeader(FeatureLevel.REPLICA_REPAIRS.number());
         image = after(new UnregisterNode(2), image);
 
         image = after(lostLog(1), image);

@@ -9,10 +9,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.EndComparisons;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.PurgeTopic;
@@ -225,8 +228,17 @@ class TrashDecisionsTest {
         }
 
         accept(RESTORE);
+        var name = state.image().topic(RESTORE.topicId()).name();
+        var answered = Images.afterReports(name, state.image(), 2, 3);
+        var compared =
+                new ComparedPartition(
+                        new PartitionId(RESTORE.topicId(), 0), partition().leaderEpoch());
 
-        assertThat(partition().leader()).isEqualTo(2);
+        assertThat(
+                        Images.after(new EndComparisons(List.of(compared)), answered)
+                                .partition(name, 0)
+                                .leader())
+                .isEqualTo(2);
     }
 
     @Test

@@ -448,6 +448,7 @@ class ControllerCoreTest extends ControllerFixture {
                                 2,
                                 3,
                                 -1,
+                                10_000,
                                 HealthSettings.DEFAULTS)));
         advance(SETTINGS.sessionTimeoutMs() + 500, sessions);
 

@@ -341,6 +341,7 @@ class NodeHealthTrackerTest extends ControllerFixture {
                         3,
                         3,
                         -1,
+                        10_000,
                         new HealthSettings(-1, 400, 10_000)));
         run(MINUTE_MS);
 

@@ -42,7 +42,16 @@ class VoterSpreadTest {
     private static final long SOON_MS = 20_000;
     private static final ControllerSettings SHORT_DELAY =
             new ControllerSettings(
-                    2000, 500, REPLACE_AFTER_MS, true, 300_000, 3, 3, -1, HealthSettings.DEFAULTS);
+                    2000,
+                    500,
+                    REPLACE_AFTER_MS,
+                    true,
+                    300_000,
+                    3,
+                    3,
+                    -1,
+                    10_000,
+                    HealthSettings.DEFAULTS);
 
     /// The controller runs on node 1.
     private static final class Quorum extends ControllerFixture {

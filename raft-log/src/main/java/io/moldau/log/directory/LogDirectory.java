@@ -50,6 +50,7 @@ public final class LogDirectory implements AutoCloseable {
     final DirectoryCheckpoints checkpoints;
     final PartitionDirectories partitionDirectories;
     private final LogTrash trash;
+    private final TruncatedCopies truncatedCopies;
     private final LogOpener opener;
     private final Map<TopicPartition, PartitionLog> logs = new ConcurrentHashMap<>();
     private final Object[] partitionLocks = new Object[LOCK_STRIPES];
@@ -64,6 +65,7 @@ public final class LogDirectory implements AutoCloseable {
     private volatile Executor scanExecutor = task -> backgroundExecutor.execute(task);
     private volatile ProducerMemory producerMemory = ProducerMemory.unlimited();
     private volatile ScrubPosition scrubPosition;
+    private volatile boolean expectsLostRecords;
     private boolean closed;
 
     private LogDirectory(Path root, Disk disk, Clock clock, int maxOpenFiles, Disk.Lock lock) {
@@ -94,6 +96,7 @@ public final class LogDirectory implements AutoCloseable {
                         bytesRecovered::addAndGet,
                         () -> producerMemory);
         this.trash = new LogTrash(root, context, partitionDirectories, checkpoints);
+        this.truncatedCopies = new TruncatedCopies(root, context, partitionDirectories);
         this.opener = new LogOpener(context, partitionDirectories, checkpoints, trash);
     }
 
@@ -121,7 +124,9 @@ public final class LogDirectory implements AutoCloseable {
                 var directory = new LogDirectory(root, disk, clock, maxOpenFiles, lock);
                 CleanShutdown.deleteMarker(disk, root); // A crash from now on is detected.
                 directory.partitionDirectories.findLeftovers(
-                        directory.fileDeleter, directory.trash::onFileFound);
+                        directory.fileDeleter,
+                        directory.truncatedCopies::onStrayFound,
+                        directory.trash::onFileFound);
                 opened = directory;
                 return directory;
             } finally {
@@ -161,6 +166,13 @@ public final class LogDirectory implements AutoCloseable {
     /// Returns the partition's directory, which does not exist if it has none. Does no I/O.
     public Path pathOf(TopicPartition partition) {
         return partitionDirectories.of(partition);
+    }
+
+    /// Declares that the directory may have lost its unflushed records before this start, and that
+    /// the node reports that to the cluster. Recovery then does not take their absence for
+    /// corruption. Must be called before a log is opened.
+    public void expectLostRecords() {
+        expectsLostRecords = true;
     }
 
     /// Returns true if the last shutdown was clean, so logs open without recovery.
@@ -212,7 +224,8 @@ public final class LogDirectory implements AutoCloseable {
                                 partition,
                                 topicId,
                                 config,
-                                cleanShutdown && !abandoned.contains(partition));
+                                cleanShutdown && !abandoned.contains(partition),
+                                expectsLostRecords && !abandoned.contains(partition));
                 logs.put(partition, log);
                 offsetChanges.onChanged();
             }
@@ -268,6 +281,12 @@ public final class LogDirectory implements AutoCloseable {
         return logs.containsKey(partition);
     }
 
+    /// Returns the start offset of a log, whether or not it is open. Does no I/O.
+    public long startOffset(TopicPartition partition) {
+        var log = logs.get(partition);
+        return log == null ? checkpoints.logStart(partition).orElse(0) : log.logStartOffset();
+    }
+
     /// The offsets of a log's records; `end` is exclusive.
     public record OffsetRange(long start, long end) {}
 
@@ -301,7 +320,7 @@ public final class LogDirectory implements AutoCloseable {
         synchronized (lockFor(partition)) {
             var log =
                     logs.computeIfAbsent(
-                            partition, _ -> opener.open(partition, topicId, config, true));
+                            partition, _ -> opener.open(partition, topicId, config, true, false));
             offsetChanges.onChanged();
             return log;
         }
@@ -391,6 +410,10 @@ public final class LogDirectory implements AutoCloseable {
     /// is none.
     public int latestEpoch(TopicPartition partition) {
         return EpochCache.latestIn(disk, partitionDirectories.of(partition));
+    }
+
+    public TruncatedCopies truncatedCopies() {
+        return truncatedCopies;
     }
 
     public List<StrayLog> strays() {

@@ -6,6 +6,8 @@ import io.moldau.log.LogLoader;
 import io.moldau.log.PartitionLog;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Opens the logs of one log directory with their checkpointed offsets.
 record LogOpener(
@@ -13,12 +15,19 @@ record LogOpener(
         PartitionDirectories partitionDirectories,
         DirectoryCheckpoints checkpoints,
         LogTrash trash) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LogOpener.class);
 
     /// Restores the log from the trash or creates it if it has no directory. The caller holds the
     /// partition's lock.
     ///
     /// @param clean whether the log was closed cleanly, so that it needs no recovery
-    PartitionLog open(TopicPartition partition, Uuid topicId, LogConfig config, boolean clean) {
+    /// @param expectsLoss see [LogDirectory#expectLostRecords()]
+    PartitionLog open(
+            TopicPartition partition,
+            Uuid topicId,
+            LogConfig config,
+            boolean clean,
+            boolean expectsLoss) {
         boolean restored = trash.restore(partition, topicId);
         var partitionDirectory = partitionDirectories.getOrCreate(partition, topicId);
         long cleaned = checkpoints.cleanedUpTo(partition).orElse(0);
@@ -37,6 +46,15 @@ record LogOpener(
                         checkpoints.recoveryPoint(partition),
                         checkpoints.logStart(partition));
         long committed = checkpoints.highWatermark(partition);
+        if (expectsLoss && loaded.corruption() == null && committed > loaded.logEndOffset()) {
+            LOGGER.atWarn()
+                    .addKeyValue("partition", partition)
+                    .addKeyValue("offset", loaded.logEndOffset())
+                    .addKeyValue("highWatermark", committed)
+                    .log(
+                            "unflushed records from this offset on were lost, as in a power failure; only another replica can restore them");
+            committed = loaded.logEndOffset();
+        }
         long requiredEndOffset = Math.max(committed, checkpoints.dataLossEndOffset(partition));
         var log = new PartitionLog(context, config, loaded.requireEndOffset(requiredEndOffset));
         log.updateHighWatermark(Math.max(committed, log.logStartOffset()));

@@ -73,7 +73,8 @@ final class PartitionDirectories {
     }
 
     /// Finds the strays, and queues the deletions that earlier processes did not finish.
-    void findLeftovers(AsyncFileDeleter fileDeleter, Consumer<String> onOtherFile) {
+    void findLeftovers(
+            AsyncFileDeleter fileDeleter, Consumer<Path> onStray, Consumer<String> onOtherFile) {
         var numbered = new TreeMap<String, TopicPartition>();
         for (var name : disk.list(root)) {
             PartitionDirectoryName.parse(name).ifPresent(found -> names.onFound(found, name));
@@ -83,6 +84,7 @@ final class PartitionDirectories {
                 fileDeleter.add(root.resolve(name), 0);
             } else if (PartitionDirectoryName.parseStray(name).isPresent()) {
                 onStrayFound(root.resolve(name));
+                onStray.accept(root.resolve(name));
             } else {
                 onOtherFile.accept(name);
             }
@@ -369,7 +371,7 @@ final class PartitionDirectories {
         return renamed;
     }
 
-    private Path newPath(TopicPartition partition, String suffix) {
+    Path newPath(TopicPartition partition, String suffix) {
         return root.resolve(
                 PartitionDirectoryName.withSuffix(partition, Uuid.randomUuid(), suffix));
     }

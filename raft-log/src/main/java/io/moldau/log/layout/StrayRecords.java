@@ -3,6 +3,7 @@ package io.moldau.log.layout;
 import io.moldau.env.Disk;
 import io.moldau.log.segment.SegmentNames;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,26 +12,50 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the records of a [StrayLog] from its segment files, without changing them.
 public final class StrayRecords {
     private final List<Path> segments;
+    private final long fromOffset;
 
-    /// By producer id and the offset of each transaction marker: whether it commits.
-    private final Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
+    /// By producer id and the offset of each transaction marker: whether it commits. Null until a
+    /// transactional batch is read.
+    private @Nullable Map<Long, NavigableMap<Long, Boolean>> markers;
 
-    private StrayRecords(Path directory) {
-        segments =
+    /// The outcome of a record's transaction, as far as the directory has it.
+    public enum Outcome {
+        NO_TRANSACTION,
+        COMMITTED,
+        ABORTED,
+        OPEN
+    }
+
+    @FunctionalInterface
+    public interface Visitor {
+        /// Returns false to end the read.
+        boolean visit(Record record, Outcome outcome);
+    }
+
+    private StrayRecords(Path directory, long fromOffset) {
+        this.fromOffset = fromOffset;
+        var names =
                 Disk.system().list(directory).stream()
-                        .filter(name -> SegmentNames.parse(name, SegmentNames.LOG) >= 0)
+                        .filter(name -> baseOffsetOf(name) >= 0)
                         .sorted()
-                        .map(directory::resolve)
                         .toList();
+        long earlier = names.stream().filter(name -> baseOffsetOf(name) <= fromOffset).count();
+        segments = names.stream().skip(Math.max(0, earlier - 1)).map(directory::resolve).toList();
+    }
+
+    private static long baseOffsetOf(String name) {
+        return SegmentNames.parse(name, SegmentNames.LOG);
     }
 
     /// Passes the records to `action` in offset order, except those of aborted and open
@@ -38,58 +63,99 @@ public final class StrayRecords {
     ///
     /// @return the segments that were read only up to a corrupt or incomplete batch
     public static List<Path> forEach(StrayLog stray, Consumer<Record> action) throws IOException {
-        var reader = new StrayRecords(stray.path());
-        reader.scan(reader::noteMarker);
-        return reader.scan(batch -> {
-            if (!batch.isControlBatch() && reader.isCommitted(batch)) {
-                batch.forEach(action);
-            }
-        });
+        return read(
+                stray.path(),
+                0,
+                (record, outcome) -> {
+                    if (outcome == Outcome.NO_TRANSACTION || outcome == Outcome.COMMITTED) {
+                        action.accept(record);
+                    }
+                    return true;
+                });
     }
 
-    private List<Path> scan(Consumer<RecordBatch> action) throws IOException {
+    /// Like [#forEach], for all records from an offset on.
+    public static List<Path> read(Path directory, long fromOffset, Visitor visitor)
+            throws IOException {
+        var reader = new StrayRecords(directory, fromOffset);
+        try {
+            return reader.scan(batch -> reader.visit(batch, visitor));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private boolean visit(RecordBatch batch, Visitor visitor) {
+        batch.ensureValid();
+        if (batch.isControlBatch()) {
+            return true;
+        }
+        var outcome = outcomeOf(batch);
+        for (var record : batch) {
+            if (record.offset() >= fromOffset && !visitor.visit(record, outcome)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// @param action returns false to end the scan
+    private List<Path> scan(Predicate<RecordBatch> action) throws IOException {
         var corrupt = new ArrayList<Path>();
         for (var segment : segments) {
-            if (!scan(segment, action)) {
+            var records = FileRecords.open(segment.toFile(), false);
+            try (var channel = records.channel()) { // FileRecords.close would truncate the file.
+                long bytes = 0;
+                for (var batch : records.batches()) {
+                    if (batch.lastOffset() >= fromOffset && !action.test(batch)) {
+                        return corrupt;
+                    }
+                    bytes += batch.sizeInBytes();
+                }
+                if (bytes != channel.size()) {
+                    corrupt.add(segment);
+                }
+            } catch (CorruptRecordException _) {
                 corrupt.add(segment);
             }
         }
         return corrupt;
     }
 
-    /// Returns whether all of the segment was read.
-    private static boolean scan(Path segment, Consumer<RecordBatch> action) throws IOException {
-        var records = FileRecords.open(segment.toFile(), false);
-        try (var channel = records.channel()) { // FileRecords.close would truncate the file.
-            long bytes = 0;
-            for (var batch : records.batches()) {
-                batch.ensureValid();
-                action.accept(batch);
-                bytes += batch.sizeInBytes();
-            }
-            return bytes == channel.size();
-        } catch (CorruptRecordException _) {
-            return false;
-        }
-    }
-
-    private void noteMarker(RecordBatch batch) {
-        if (batch.isControlBatch()) {
-            for (var marker : batch) {
-                markers.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
-                        .put(
-                                marker.offset(),
-                                ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT);
-            }
-        }
-    }
-
-    private boolean isCommitted(RecordBatch batch) {
+    private Outcome outcomeOf(RecordBatch batch) {
         if (!batch.isTransactional()) {
-            return true;
+            return Outcome.NO_TRANSACTION;
+        }
+        if (markers == null) {
+            markers = readMarkers();
         }
         var ofProducer = markers.get(batch.producerId());
         var marker = ofProducer == null ? null : ofProducer.ceilingEntry(batch.lastOffset());
-        return marker != null && marker.getValue();
+        if (marker == null) {
+            return Outcome.OPEN;
+        }
+        return marker.getValue() ? Outcome.COMMITTED : Outcome.ABORTED;
+    }
+
+    private Map<Long, NavigableMap<Long, Boolean>> readMarkers() {
+        var found = new HashMap<Long, NavigableMap<Long, Boolean>>();
+        try {
+            scan(batch -> {
+                if (batch.isControlBatch()) {
+                    batch.ensureValid();
+                    for (var marker : batch) {
+                        found.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
+                                .put(
+                                        marker.offset(),
+                                        ControlRecordType.parse(marker.key())
+                                                == ControlRecordType.COMMIT);
+                    }
+                }
+                return true;
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return found;
     }
 }

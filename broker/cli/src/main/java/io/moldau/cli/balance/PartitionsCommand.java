@@ -129,7 +129,7 @@ public final class PartitionsCommand extends CommandGroup {
         @Option(
                 names = "--unclean",
                 description =
-                        "for partitions without a leader, elect any live replica, even if"
+                        "for partitions without a leader, elect the best live replica, even if"
                                 + " acknowledged records are lost; needs a TOPIC")
         private boolean unclean;
 

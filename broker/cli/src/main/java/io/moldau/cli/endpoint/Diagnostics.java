@@ -14,6 +14,9 @@ import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
+import io.moldau.broker.admin.model.StrayModel.TopicStray;
 import io.moldau.broker.admin.model.TopicModel.PartitionTiers;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
@@ -99,6 +102,15 @@ public final class Diagnostics {
         return withoutFallback(
                         () -> api.list(ApiRoutes.TIERS, page -> new TopicListRequest(topic, page)))
                 .items();
+    }
+
+    public Page<TopicStray> strays(String topic) throws Exception {
+        return withoutFallback(
+                () -> api.list(ApiRoutes.STRAYS, page -> new TopicListRequest(topic, page)));
+    }
+
+    public StrayRecordPage strayRecords(StrayRecordsRequest request) throws Exception {
+        return withoutFallback(() -> api.call(ApiRoutes.STRAY_RECORDS, request));
     }
 
     public List<Rebalance> rebalances(String group, Node coordinator) throws Exception {

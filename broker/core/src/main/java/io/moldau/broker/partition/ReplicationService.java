@@ -18,10 +18,12 @@ import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.LeaveIsr;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,7 @@ public final class ReplicationService implements AutoCloseable {
     private final ReplicationSender sender;
     private final ReplicationReceiver receiver;
     private final ShardDelays shardDelays;
+    private final LogReporter logReporter;
 
     /// The tasks of each shard's next tick. Each list is confined to its shard.
     private final List<List<Runnable>> nextTicks;
@@ -69,6 +72,7 @@ public final class ReplicationService implements AutoCloseable {
         this.metadata = metadata;
         this.cluster = cluster;
         this.settings = settings;
+        this.logReporter = new LogReporter(replicaManager, metadata, cluster);
         this.shardDelays =
                 new ShardDelays(replicaManager.shards(), replicaManager.clock(), settings.tickMs());
         this.nextTicks =
@@ -195,8 +199,13 @@ public final class ReplicationService implements AutoCloseable {
                             current.leaderEpoch(),
                             mayHaveLostRecords);
             var predicted = MetadataMachine.decide(command, image).image().partition(id);
-            boolean isEffective =
-                    !current.equals(predicted) && (needsNewEpoch || predicted.leader() != self);
+            // A leader whose log is usable would win the comparison, and resign again.
+            boolean leadsAgain =
+                    predicted.leader() == self
+                            || (current.leader() == self
+                                    && predicted.isComparingLogs()
+                                    && predicted.elr().isEmpty());
+            boolean isEffective = !current.equals(predicted) && (needsNewEpoch || !leadsAgain);
             if (!isEffective) {
                 return;
             }
@@ -213,6 +222,11 @@ public final class ReplicationService implements AutoCloseable {
                                         .log("request to leave the ISR failed; will retry");
                                 return null;
                             });
+        }
+
+        @Override
+        public void reportLog(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {
+            logReporter.report(partition, log, hasBeenInSync);
         }
 
         @Override

@@ -10,10 +10,27 @@ final class AsyncLogTruncation {
     /// Must be called on the partition's shard thread.
     ///
     /// @param isFull whether to remove all records, and continue at `offset`
+    /// @param keepsCopy whether the removed records may have been acknowledged
     /// @param onTruncated runs before any other use of the log, unless the truncation fails
-    static void start(ReplicaLogHandle handle, long offset, boolean isFull, Runnable onTruncated) {
+    static void start(
+            ReplicaLogHandle handle,
+            long offset,
+            boolean isFull,
+            boolean keepsCopy,
+            Runnable onTruncated) {
         var context = handle.context();
         var log = handle.detach(handle.directory());
+        Runnable truncation =
+                () -> {
+                    if (keepsCopy) {
+                        handle.logProvider().keepTruncated(context.name(), log, offset);
+                    }
+                    if (isFull) {
+                        log.truncateFullyAndStartAt(offset);
+                    } else {
+                        log.truncateTo(offset);
+                    }
+                };
         Runnable onSuccess =
                 () -> {
                     handle.onTruncated(offset, isFull);
@@ -21,9 +38,7 @@ final class AsyncLogTruncation {
                 };
         var _ =
                 CompletableFuture.runAsync(
-                                isFull
-                                        ? () -> log.truncateFullyAndStartAt(offset)
-                                        : () -> log.truncateTo(offset),
+                                truncation,
                                 handle.logProvider().truncator(context.name(), context.topicId()))
                         .whenComplete((_, error) -> {
                             Runnable first =

@@ -303,8 +303,9 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     }
 
     /// Nothing is acknowledged or appended before the truncation is durable.
-    private void truncate(long offset, boolean isFull) {
-        AsyncLogTruncation.start(logHandle, offset, isFull, () -> perform(afterTruncation));
+    private void truncate(long offset, boolean isFull, boolean keepsCopy) {
+        AsyncLogTruncation.start(
+                logHandle, offset, isFull, keepsCopy, () -> perform(afterTruncation));
         suspend();
     }
 
@@ -337,9 +338,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         .addKeyValue("offset", offset)
                         .addKeyValue("logEndOffset", logHandle.log().logEndOffset())
                         .log("truncating log to match the leader");
-                truncate(offset, false);
+                truncate(offset, false, mayHaveAcknowledgedFrom(offset));
             }
-            case FollowerEffect.TruncateFullyAndStartAt(var offset) -> truncate(offset, true);
+            case FollowerEffect.TruncateFullyAndStartAt(var offset) ->
+                    truncate(offset, true, mayHaveAcknowledgedFrom(offset));
             case FollowerEffect.CopyAgainFrom(var offset) -> copyAgainFrom(offset);
             case FollowerEffect.ResumeCopyAt(var offset) -> {
                 LOGGER.atInfo()
@@ -347,7 +349,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         .addKeyValue("offset", offset)
                         .addKeyValue("logEndOffset", logHandle.log().logEndOffset())
                         .log("resuming the copy of a compacted log before its open transactions");
-                truncate(offset, false);
+                truncate(offset, false, false);
             }
             case FollowerEffect.ExpiredUpTo(var offset) ->
                     logHandle.log().cleaning().storeExpiredUpTo(offset);
@@ -386,11 +388,24 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                 .log(
                         "copying the log again: the leader has removed tombstones or transaction markers"
                                 + " that this replica lacks");
-        truncate(offset, true);
+        truncate(offset, true, false);
     }
 
     private boolean hasCommittedFrom(long offset) {
         return highWatermark.offset() > Math.max(offset, logHandle.log().logStartOffset());
+    }
+
+    /// After a crash, the stored high watermark is seconds old. So all records count that were
+    /// written before an election that may have lost some.
+    private boolean mayHaveAcknowledgedFrom(long offset) {
+        var log = logHandle.log();
+        long first = Math.max(offset, log.logStartOffset());
+        var loss = owner.view().image().possibleLoss();
+        return hasCommittedFrom(offset)
+                || (loss != null
+                        && first < log.logEndOffset()
+                        && first >= loss.firstOffset()
+                        && log.epochOf(first).orElse(-1) < loss.leaderEpoch());
     }
 
     /// Sets the log aside instead of deleting it. The leader has none of its records, for example

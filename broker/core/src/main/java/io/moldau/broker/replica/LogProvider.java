@@ -82,6 +82,10 @@ public interface LogProvider {
     /// Closes a log and keeps its files for an operator; the next [#open] creates an empty log.
     void setAside(TopicPartition name, PartitionLog log, String reason);
 
+    /// Copies the records from `offset` on to a stray directory that expires. Blocks, and never
+    /// fails.
+    void keepTruncated(TopicPartition name, PartitionLog log, long offset);
+
     /// Deletes a log's files.
     void delete(TopicPartition name, PartitionLog log);
 

@@ -6,7 +6,9 @@ import io.moldau.broker.replication.stream.FollowerPartition;
 import io.moldau.broker.shard.Shard;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.election.LogRange;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 
@@ -35,6 +37,11 @@ public interface ReplicationPeers {
     /// @param mayHaveLostRecords whether acknowledged records may have been lost
     /// @param needsNewEpoch whether this node needs a new leader epoch if no other replica can lead
     void leaveIsr(Uuid topicId, int partition, boolean mayHaveLostRecords, boolean needsNewEpoch);
+
+    /// Reports the local log for an election that compares logs. The report may be lost.
+    ///
+    /// @param hasBeenInSync whether the replica has been in the ISR since the node started
+    default void reportLog(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {}
 
     ReplicationSettings settings();
 

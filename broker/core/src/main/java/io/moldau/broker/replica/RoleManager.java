@@ -23,6 +23,7 @@ final class RoleManager implements RoleOwner {
     private final ReplicaListener listener;
     private final FollowerRequestDispatcher followerRequests;
     private final ReplicaFailureHandler failureHandler;
+    private final ComparisonParticipant comparisons;
     private volatile PartitionView view;
     private ReplicaRole role;
     private @Nullable TieredLog tier;
@@ -46,6 +47,7 @@ final class RoleManager implements RoleOwner {
         this.view = view;
         this.tier = view.tier();
         this.followerRequests = new FollowerRequestDispatcher(context, logHandle, this::role);
+        this.comparisons = new ComparisonParticipant(context, logHandle);
         this.failureHandler = new ReplicaFailureHandler(context, logHandle, this::view);
         this.role =
                 isSoleReplica(view.image())
@@ -165,6 +167,7 @@ final class RoleManager implements RoleOwner {
         }
         followerRequests.onRoleChanged();
         failureHandler.tick(role);
+        logHandle.runGuarded(() -> comparisons.update(next));
     }
 
     /// A new leader role would commit without a replica that this one has proposed for the ISR. A
@@ -249,6 +252,7 @@ final class RoleManager implements RoleOwner {
                 return new ReplicaRole.Offline(image.leaderEpoch());
             }
             if (image.leader() == context.nodeId()) {
+                comparisons.deleteAsOthersHave(image, highWatermark);
                 TierAlignment.align(next.tier(), logHandle, highWatermark);
                 return new LeaderRole(context, logHandle, highWatermark, this, listener, image);
             }
@@ -314,6 +318,7 @@ final class RoleManager implements RoleOwner {
 
     private boolean needsTicks() {
         return role.needsTicks()
+                || comparisons.needsTicks(view.image())
                 || (!(role instanceof ReplicaRole.SoleReplica) && failureHandler.needsTicks());
     }
 
@@ -326,7 +331,8 @@ final class RoleManager implements RoleOwner {
         logHandle.runGuarded(() -> {
             if (!(role instanceof ReplicaRole.Offline)) {
                 role.tick();
-            } else if (view.image().leader() != PartitionImage.NO_LEADER) {
+            } else if (view.image().leader() != PartitionImage.NO_LEADER
+                    || view.image().isComparingLogs()) {
                 applyMetadata();
             }
             failureHandler.tick(role);

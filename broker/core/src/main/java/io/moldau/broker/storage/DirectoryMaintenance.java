@@ -73,6 +73,8 @@ final class DirectoryMaintenance implements AutoCloseable {
 
     private void sweep(LogDirectory logs) {
         logs.closeIdleFiles();
+        logs.truncatedCopies()
+                .removeIf(copy -> logManager.truncatedCopies().isObsolete(copy, clock.wallMs()));
         logs.pruneRemovedStrays();
         if (logs.isSweepDue() && (deletionThread == null || !deletionThread.isAlive())) {
             deletionThread =

@@ -57,6 +57,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final List<ManagedDirectory> managedDirectories;
     private final AssignedReplicas assigned;
     private final TrashedLogs trash;
+    private final TruncatedCopyRetention truncatedCopies =
+            new TruncatedCopyRetention(this::directories, this::directoryOf);
     private final Map<TopicPartition, ManagedDirectory> directoryByPartition =
             new ConcurrentHashMap<>();
 
@@ -115,6 +117,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     /// Compares the directories on disk with the metadata that the node starts with; see
     /// [DirectoryDisposition]. Must be called before any log is opened.
     public void reconcile(int nodeId, ClusterImage image) {
+        truncatedCopies.start(nodeId, image);
         assigned.onMetadata(image.appliedIndex());
         interruptedMoves = InterruptedMoves.resolve(directories());
         DisplacedLogs.restore(directories(), nodeId, image);
@@ -156,6 +159,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     /// Must be called for each later image, before a log is opened or deleted because of it.
     public void onMetadata(ClusterImage image) {
         trash.onMetadata(image);
+        truncatedCopies.onMetadata(image);
         assigned.onMetadata(image.appliedIndex());
     }
 
@@ -483,6 +487,15 @@ public final class LogManager implements LogProvider, AutoCloseable {
     @Override
     public void setAside(TopicPartition name, PartitionLog log, String reason) {
         find(name, log.topicId()).logs().markAsStray(log, reason);
+    }
+
+    @Override
+    public void keepTruncated(TopicPartition name, PartitionLog log, long offset) {
+        find(name, log.topicId()).logs().truncatedCopies().keep(log, offset);
+    }
+
+    public TruncatedCopyRetention truncatedCopies() {
+        return truncatedCopies;
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.moldau.broker.admin.cluster.NodeQueries.ClientUsageReport;
 import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.MetricsReport;
 import io.moldau.broker.admin.cluster.ReportCache;
+import io.moldau.broker.admin.records.LocalStrays;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
 import io.moldau.broker.admin.report.TieringReporter;
@@ -121,7 +122,7 @@ final class AdminApi implements RouteSecurity {
                             authenticator(),
                             cluster(),
                             node.quorum()::status,
-                            monitoring.problems(),
+                            monitoring.problems(node.clock()),
                             node.settings()::current,
                             this::explain,
                             node::isRestoring,
@@ -140,7 +141,7 @@ final class AdminApi implements RouteSecurity {
                                 node.nodeId(),
                                 call ->
                                         monitoring
-                                                .problems()
+                                                .problems(node.clock())
                                                 .find(call, node.quorum().status(), groups())));
                 routes = new RouteDispatcher(node.nodeId(), all, this);
             }
@@ -285,6 +286,9 @@ final class AdminApi implements RouteSecurity {
 
     private void serveTopicQueries(LocalNode local) {
         var reporter = new TopicReporter(coordinators.replicaManager(), node.clock());
+        var strays = new LocalStrays(coordinators.replicaManager(), node.clock());
+        local.serve(NodeQueries.STRAYS, request -> strays.list(request.topic()));
+        local.serve(NodeQueries.STRAY_RECORDS, strays::read);
         local.serve(NodeQueries.TOPICS, _ -> reporter.topics());
         local.serve(NodeQueries.SIZES, request -> reporter.sizes(request.topics()));
         local.serve(

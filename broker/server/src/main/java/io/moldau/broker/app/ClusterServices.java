@@ -12,6 +12,7 @@ import io.moldau.broker.limits.ClusterMemory;
 import io.moldau.broker.net.NetConfig;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ClusterAccess;
+import io.moldau.broker.partition.FormerLeaderships;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.ReplicationService;
 import io.moldau.broker.replication.ReplicationSettings;
@@ -19,7 +20,9 @@ import io.moldau.broker.replication.stream.ReplicationTransport;
 import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.decision.LeadershipCounts;
+import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.controller.ControllerSettings;
@@ -28,6 +31,7 @@ import io.moldau.quorum.session.NodeRegistration;
 import io.moldau.quorum.session.NodeSession;
 import io.moldau.quorum.session.QuorumController;
 import io.moldau.quorum.session.SessionService;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +72,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     private volatile Optional<PeerLink> link = Optional.empty();
     private volatile NodeSession session;
     private boolean registered;
+    private volatile Map<PartitionId, FormerLeadership> formerLeaderships = Map.of();
     private ReplicationService replication;
 
     /// @param settings the dynamic settings, which the controller reads when it becomes active
@@ -102,6 +107,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
                 config.getShort(GroupSettings.OFFSETS_TOPIC_REPLICATION_FACTOR),
                 config.getShort(TransactionSettings.STATE_LOG_REPLICATION_FACTOR),
                 config.getLong(ClusterSettings.UPGRADE_FINALIZE_AFTER_MS),
+                config.getLong(ClusterSettings.UNCLEAN_RECOVERY_TIMEOUT_MS),
                 new HealthSettings(
                         config.getLong(ClusterSettings.BROKER_STALL_TIMEOUT_MS),
                         config.getLong(ClusterSettings.BROKER_SLOW_THRESHOLD_MS),
@@ -165,6 +171,11 @@ final class ClusterServices implements Subsystem, AutoCloseable {
         public long nodeEpoch() {
             return session.nodeEpoch();
         }
+
+        @Override
+        public Map<PartitionId, FormerLeadership> formerLeaderships() {
+            return formerLeaderships;
+        }
     }
 
     /// Registers the node's endpoints with the cluster, and returns when the registration is
@@ -172,6 +183,11 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     ///
     /// @throws StartupException if the cluster rejects the node
     void register(NodeRegistration registration, SocketServer server, ClusterMemory memory) {
+        var formerImage = quorum.takeFormerImage();
+        if (!registration.clean()) {
+            formerLeaderships =
+                    FormerLeaderships.of(config.nodeId(), formerImage, registration.isLogMissing());
+        }
         var rejected = new CompletableFuture<Void>();
         session =
                 NodeSession.open(

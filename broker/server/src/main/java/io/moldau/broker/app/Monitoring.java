@@ -8,6 +8,7 @@ import io.moldau.broker.config.definition.MetricsSettings;
 import io.moldau.broker.metrics.NodeMetrics;
 import io.moldau.broker.metrics.OtlpCollector;
 import io.moldau.broker.metrics.OtlpExporter;
+import io.moldau.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,9 +34,10 @@ record Monitoring(List<Subsystem> subsystems) {
         return routes;
     }
 
-    ProblemFinder problems() {
+    ProblemFinder problems(Clock clock) {
         return new ProblemFinder(
-                subsystems.stream().flatMap(subsystem -> subsystem.problems().stream()).toList());
+                subsystems.stream().flatMap(subsystem -> subsystem.problems().stream()).toList(),
+                clock);
     }
 
     /// Returns metrics for one reader.

@@ -101,7 +101,8 @@ final class RollbackCheck {
 
     private boolean hasCommitted(MemberProgress progress) {
         try {
-            return !directories.metadataMayBeCopy() || data.hasMetadataUpTo(progress.commitIndex());
+            return !directories.verdict().metadataMayBeCopy()
+                    || data.hasMetadataUpTo(progress.commitIndex());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.cli.admin.ExportStraysCommand;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
@@ -36,12 +37,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "strays",
         description = {
-            "List, replay and remove the partition directories that a node has set aside.",
-            "Run it on the node's machine; the node may be running."
+            "List, replay, export and remove the partition directories that a node has set aside.",
+            "Except for export, run it on the node's machine; the node may be running."
         },
         subcommands = {
             StraysCommand.ListStrays.class,
             StraysCommand.ReplayStray.class,
+            ExportStraysCommand.class,
             StraysCommand.RemoveStrays.class
         })
 public final class StraysCommand extends CommandGroup {

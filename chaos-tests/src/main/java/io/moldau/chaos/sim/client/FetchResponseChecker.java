@@ -81,7 +81,7 @@ record FetchResponseChecker(SimCluster cluster) {
                 bytes < BatchLayout.PREFIX_BYTES
                         ? Long.MAX_VALUE
                         : BatchLayout.sizeBytes(records, 0);
-        if (cluster.scenario().allowsUncleanElections()
+        if (cluster.scenario().mayLoseCommitted()
                 || (cluster.scenario().has(SimFault.BIT_ROT) && !SimBatches.isValid(records, 0))) {
             return; // The batch may have been replaced, or its length may be corrupt.
         }
@@ -102,8 +102,7 @@ record FetchResponseChecker(SimCluster cluster) {
     /// unclean election can: records are read from the segment file when the response is sent, and
     /// the log may have been truncated and rewritten by then.
     private boolean mayBeCorrupt() {
-        return cluster.scenario().has(SimFault.BIT_ROT)
-                || cluster.scenario().allowsUncleanElections();
+        return cluster.scenario().has(SimFault.BIT_ROT) || cluster.scenario().mayLoseCommitted();
     }
 
     private static ByteBuffer bytesOf(PartitionData partitionData) {
@@ -165,7 +164,7 @@ record FetchResponseChecker(SimCluster cluster) {
     /// without noticing.
     private long onGap(int partition, long position, long base) {
         InvariantViolation.require(
-                cluster.scenario().allowsUncleanElections(),
+                cluster.scenario().mayLoseCommitted(),
                 "a fetch at offset %s of partition %s skipped to offset %s",
                 position,
                 partition,

@@ -4,6 +4,7 @@ import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.chaos.sim.disk.NodeDisk;
 import io.moldau.chaos.sim.invariant.ReplicaView;
 import io.moldau.chaos.sim.network.SimPeer;
+import io.moldau.metadata.ClusterImage;
 
 /// The services that a [SimBroker] needs from its node.
 interface BrokerHost extends SimPeer, BackupHost {
@@ -31,4 +32,10 @@ interface BrokerHost extends SimPeer, BackupHost {
 
     /// Returns the checker's view of the replica with the given log index.
     ReplicaView replica(int partition);
+
+    /// Returns true if the node has not reported a possible loss of records yet.
+    boolean mayLackRecords();
+
+    /// Returns the last image of the previous process; empty unless that may have lost records.
+    ClusterImage formerImage();
 }

@@ -8,6 +8,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.ClusterAccess;
+import io.moldau.broker.partition.FormerLeaderships;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.RecordDeletionResult;
@@ -42,6 +43,8 @@ import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetCapture;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
 import java.io.UncheckedIOException;
@@ -94,6 +97,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final List<TopicPartition> topicPartitions;
     private final @Nullable Partition[] hostedPartitions;
     private @Nullable ReplicationService replication;
+    private Map<PartitionId, FormerLeadership> formerLeaderships = Map.of();
     private @Nullable ReplicationSender replicationSender;
 
     /// @param image the metadata image that the node starts with
@@ -108,6 +112,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         this.hostedPartitions = new Partition[topicPartitions.size()];
         Clock clock = ShardDriver.clockOf(node);
         directory = node.disk().open(clock);
+        if (node.mayLackRecords()) {
+            directory.expectLostRecords();
+        }
         dataDir = DataDir.of(directory, node.disk().visibleDisk(), node.disk().thresholds(), 0);
         var defaults = context.scenario().compressesBatches() ? STORES_UNCOMPRESSED : DEFAULTS;
         settings = new ConfigService(defaults.withNodeId(node.id()));
@@ -334,6 +341,11 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     /// unclean shutdown.
     void startReplication() {
         if (replication == null) {
+            formerLeaderships =
+                    FormerLeaderships.of(
+                            node.id(),
+                            node.formerImage(),
+                            replicaManager.logManager()::wasMissingAtStart);
             replication =
                     ReplicationService.start(
                             replicaManager, metadataStore(), this, context.scenario().settings());
@@ -376,6 +388,11 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     public StreamConnection<FollowerFrame> connect(
             HostPort leader, Hello hello, StreamListener<IncomingFrame> listener) {
         return environment.streams().open(node, environment.peers().apply(leader), hello, listener);
+    }
+
+    @Override
+    public Map<PartitionId, FormerLeadership> formerLeaderships() {
+        return formerLeaderships;
     }
 
     @Override

@@ -19,7 +19,6 @@ import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.chaos.sim.world.StepFaults;
 import io.moldau.chaos.sim.world.TieringScenario;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -73,7 +72,7 @@ public final class SimCluster {
         layout = new SimLogLayout(scenario);
         network = new SimNetwork(scenario, context.faultCounts());
         streams = new SimStreams(context.scheduler(), network);
-        bootstrapCommands = bootstrapCommands(scenario);
+        bootstrapCommands = bootstrapCommands(scenario, hooks.featureLevel());
         var initialImage = ClusterImage.empty();
         for (var command : bootstrapCommands) {
             initialImage = applyOrThrow(command, initialImage);
@@ -125,7 +124,7 @@ public final class SimCluster {
     }
 
     /// Returns the commands that register the first incarnation of each node and create the topics.
-    private static List<MetadataCommand> bootstrapCommands(Scenario scenario) {
+    private static List<MetadataCommand> bootstrapCommands(Scenario scenario, int featureLevel) {
         var commands = new ArrayList<MetadataCommand>();
         var random = new SimRandom(scenario.seed(), 4);
         commands.add(new SetClusterId(CLUSTER_ID));
@@ -138,14 +137,14 @@ public final class SimCluster {
                             List.of(),
                             SimNode.addressOf(id),
                             scenario.rackOf(id),
-                            scenario.startsAtLevel4() ? 4 : FeatureLevel.NEWEST,
+                            scenario.startsAtLevel4() ? 4 : featureLevel,
                             -1,
                             true);
             commands.add(register);
             commands.add(new UnfenceNode(id, id));
         }
-        if (scenario.hasTiering() || scenario.hasBackups()) {
-            commands.add(new RaiseFeatureLevel(CLUSTER_ID, FeatureLevel.NEWEST));
+        if (scenario.hasTiering() || scenario.hasBackups() || scenario.has(SimFault.POWER_CUT)) {
+            commands.add(new RaiseFeatureLevel(CLUSTER_ID, featureLevel));
         }
         // Reserves the IDs that non-transactional producers choose for themselves.
         commands.add(new AllocateProducerIds(1, 1));

@@ -14,7 +14,6 @@ import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
@@ -69,6 +68,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
     private @Nullable SimBroker broker;
     private long nodeEpoch = -1;
     private int applied;
+    private ClusterImage formerImage = ClusterImage.empty();
     private final SimNodeLoad reportedDisk = new SimNodeLoad();
     private @Nullable NodeCommittedOffsets offsets;
 
@@ -167,6 +167,16 @@ public final class SimNode implements BrokerHost, ControlledNode {
     @Override
     public Uuid incarnationId() {
         return incarnationId;
+    }
+
+    @Override
+    public boolean mayLackRecords() {
+        return !clean;
+    }
+
+    @Override
+    public ClusterImage formerImage() {
+        return formerImage;
     }
 
     @Override
@@ -388,6 +398,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     public void start() {
         alive = true;
+        formerImage = clean || !isQuorumMember() ? ClusterImage.empty() : image();
         shuttingDown = false;
         onShutdownReady = null;
         machineDown = false;
@@ -454,7 +465,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
                         List.of(),
                         addressOf(id),
                         environment.context().scenario().rackOf(id),
-                        FeatureLevel.NEWEST,
+                        hooks.featureLevel(),
                         nodeImage == null ? -1 : nodeImage.nodeEpoch(),
                         clean || !hooks.reportsUncleanShutdown());
         environment

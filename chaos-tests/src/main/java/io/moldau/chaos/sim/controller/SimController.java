@@ -71,6 +71,7 @@ public final class SimController {
                         1,
                         1,
                         random.between(0, 5000),
+                        new SimRandom(scenario.seed(), 10_801).between(200, 1500),
                         hooks.healthSettings(
                                 isScaled ? scaledTo(sessionTimeoutMs) : HealthSettings.DEFAULTS));
         electionTimeoutMs = isScaled ? random.between(150, 450) : random.between(50, 300);

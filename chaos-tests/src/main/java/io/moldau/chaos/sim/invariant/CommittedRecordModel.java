@@ -266,10 +266,32 @@ final class CommittedRecordModel {
                 partition,
                 kept,
                 tieredEnd);
-        acknowledgedDeletionEnd = 0;
+        if (scenario.allowsUncleanElections()) {
+            acknowledgedDeletionEnd = 0;
+        }
         inherited.clear();
         acknowledged.values().removeIf(offset -> offset >= kept);
         checkedTo.clear();
+    }
+
+    /// Checks that an elected replica has every committed record that another replica still has.
+    void checkHasAllOf(ReplicaView elected, ReplicaView other) {
+        long from =
+                Math.max(
+                        requestedDeletionEnd,
+                        Math.max(elected.logStartOffset(), other.logStartOffset()));
+        for (long at = from;
+                hasCommitted(other, at) && other.record(at) != LogContentCache.UNREADABLE;
+                at++) {
+            context.mark(Mark.ELECTION_COMPARES_RECORDS, true);
+            require(
+                    hasCommitted(elected, at),
+                    "acknowledged record missing: node %s is elected for partition %s without offset %s, which node %s has",
+                    elected.nodeId(),
+                    partition,
+                    at,
+                    other.nodeId());
+        }
     }
 
     private boolean matchesCommitted(ReplicaView leader, int recordOffset) {
@@ -459,8 +481,7 @@ final class CommittedRecordModel {
         boolean isCommitted =
                 offset >= 0 && offset < committedEnd && committed[(int) offset] == record;
         boolean isExempt =
-                !responseTopicId.equals(topicId)
-                        || (!isCommitted && scenario.allowsUncleanElections());
+                !responseTopicId.equals(topicId) || (!isCommitted && scenario.mayLoseCommitted());
         if (isExempt) {
             return;
         }
@@ -515,7 +536,7 @@ final class CommittedRecordModel {
     }
 
     void onRead(Uuid responseTopicId, long offset, long record) {
-        if (!responseTopicId.equals(topicId) || scenario.allowsUncleanElections()) {
+        if (!responseTopicId.equals(topicId) || scenario.mayLoseCommitted()) {
             return;
         }
         require(
@@ -539,7 +560,7 @@ final class CommittedRecordModel {
     void onOutOfRange(Uuid responseTopicId, long offset) {
         require(
                 !responseTopicId.equals(topicId)
-                        || scenario.allowsUncleanElections()
+                        || scenario.mayLoseCommitted()
                         || offset < requestedDeletionEnd
                         || offset > committedEnd,
                 "a fetch at offset %s of partition %s was out of range, but offsets %s to %s exist",

@@ -264,7 +264,7 @@ public final class ReplicaView {
         listener.onLogChanged(this);
         // An unclean election may have invalidated the restored high watermark, so it is checked
         // only in scenarios without unclean elections.
-        boolean checksRestoredHighWatermark = !context.scenario().allowsUncleanElections();
+        boolean checksRestoredHighWatermark = !context.scenario().mayLoseCommitted();
         highWatermark = checksRestoredHighWatermark || open == null ? 0 : observed.highWatermark();
         if (open != null) {
             contents.reset(open.logStartOffset());
@@ -328,9 +328,7 @@ public final class ReplicaView {
     /// Returns whether the high watermark may come from a leader that an unclean election has
     /// deposed, which this replica has only just learned.
     private boolean mayHaveStaleHighWatermark() {
-        return context.scenario().allowsUncleanElections()
-                && !isLeader()
-                && leaderEpoch() != lastEpoch;
+        return context.scenario().mayLoseCommitted() && !isLeader() && leaderEpoch() != lastEpoch;
     }
 
     private void trace(int eventType, long value, String verb) {

@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// - A new leader has all committed records, and so does every replica that is eligible for
 ///   election.
 /// - No replica truncates committed records.
+/// - An election that loses committed records keeps those that a replica which answers still has.
 /// - The ISR is a subset of the assigned replicas. Node epochs, leader epochs and partition epochs
 ///   never decrease.
 /// - A replica of a tiered partition deletes no record before its upload is committed, unless the
@@ -303,9 +305,13 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         boolean addedToIsr =
                 command instanceof AlterPartition change
                         && change.isr().stream().anyMatch(member -> member.nodeId() == leader);
-        // If no complete replica is left, the last known leader is the best candidate (KIP-966).
-        boolean isLastKnownLeader =
-                before.lastKnownElr().contains(leader) && !scenario.allowsUncleanElections();
+        // If no complete replica is left, the best log or the last known leader must have all
+        // records,
+        // unless too many replicas may have lost some.
+        boolean isBestCandidate =
+                (before.lastKnownElr().contains(leader)
+                                || !Objects.equals(before.possibleLoss(), after.possibleLoss()))
+                        && !scenario.mayLoseCommitted();
         // The offsets topic has no records to lose, so any replica may lead an offline partition.
         boolean isEmpty =
                 (command instanceof ChangeBalancer || command instanceof ElectLeaders)
@@ -316,7 +322,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                 leader != PartitionImage.NO_LEADER
                         && after.leaderEpoch() > before.leaderEpoch()
                         && !addedToIsr
-                        && !isLastKnownLeader
+                        && !isBestCandidate
                         && !before.isr().contains(leader)
                         && !before.elr().contains(leader);
         if (unclean && isEmpty) {
@@ -326,15 +332,43 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                     command instanceof ElectLeaders && !scenario.allowsUncleanElections());
         } else if (unclean) {
             require(
-                    scenario.allowsUncleanElections(),
+                    scenario.mayLoseCommitted(),
                     "node %s was elected leader of partition %s, but was in neither the ISR nor the"
                             + " ELR: %s became %s",
                     leader,
                     logIndex,
                     before,
                     after);
+            checkBestLog(logIndex, before, leader, command);
             models.get(logIndex).onUncleanElection(after.leaderEpoch());
         }
+    }
+
+    /// Checks that an acknowledged record survives if a replica that answers still has it. Only the
+    /// end of the wait, or an operator, may pass over a running replica that has not answered.
+    private void checkBestLog(
+            int logIndex, PartitionImage before, int leader, MetadataCommand command) {
+        boolean endsWait = command instanceof MetadataCommand.EndComparisons;
+        context.mark(
+                Mark.ELECTION_OMITS_ABSENT_REPLICA, endsWait && !scenario.allowsUncleanElections());
+        var elected = replicaLookup.of(latestImage.node(leader), logIndex);
+        for (int id : before.replicas()) {
+            var node = latestImage.node(id);
+            boolean hasAnswered =
+                    before.comparison() != null && before.comparison().hasAnswered(id);
+            boolean mayBeOmitted =
+                    scenario.allowsUncleanElections()
+                            ? !hasAnswered || !node.eligible()
+                            : endsWait && !hasAnswered;
+            var other = mayBeOmitted ? null : replicaLookup.of(node, logIndex);
+            if (isReadable(elected) && isReadable(other)) {
+                models.get(logIndex).checkHasAllOf(elected, other);
+            }
+        }
+    }
+
+    private static boolean isReadable(@Nullable ReplicaView replica) {
+        return replica != null && replica.log() != null && replica.hasCurrentTopicId();
     }
 
     /// Checks that each ISR and ELR member has all committed records, if it is running in its

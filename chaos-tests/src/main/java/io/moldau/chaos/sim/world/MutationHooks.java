@@ -14,6 +14,7 @@ import io.moldau.env.Disk;
 import io.moldau.env.sim.SimDisk;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
@@ -236,5 +237,10 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     /// Returns for how long a leader goes on before it notes the end of its log for a backup.
     default long cutDelayMs() {
         return 0;
+    }
+
+    /// Returns the highest feature level that the nodes support.
+    default int featureLevel() {
+        return FeatureLevel.NEWEST;
     }
 }

@@ -54,6 +54,7 @@ public record Scenario(
     private static final double TIERED_BACKUPS_PROBABILITY = 0.2;
     private static final double TRANSACTIONS_PROBABILITY = 0.55;
     private static final double GROUPS_PROBABILITY = 0.4;
+    private static final double POWER_CUTS_PROBABILITY = 0.12;
     private static final double BALANCER_PROBABILITY = 0.15;
     private static final double PARTIAL_FAILURES_PROBABILITY = 0.15;
 
@@ -169,6 +170,7 @@ public record Scenario(
             isApplicable &= fault != SimFault.RACK_LOSS || hasBalancer(seed);
             isApplicable &= !STORE_FAULTS.contains(fault) || hasTiering(seed) || hasBackups(seed);
             isApplicable &= !TIERING_FAULTS.contains(fault) || hasTiering(seed);
+            isApplicable &= fault != SimFault.POWER_CUT;
             if (hasPartialFailures(seed)) {
                 drawn |= fault == drawLastingFault(seed);
             } else {
@@ -181,7 +183,11 @@ public record Scenario(
         if (replicas == 1) {
             addLossOfOnlyReplica(seed, faultIntervalsMs, excludedFaults);
         }
-        if (flushesBeforeAck && faultIntervalsMs.containsKey(SimFault.POWER_LOSS)) {
+        if (replicas > 1 && !excludedFaults.contains(SimFault.POWER_CUT)) {
+            addPowerCuts(seed, faultIntervalsMs);
+        }
+        if (faultIntervalsMs.containsKey(SimFault.POWER_CUT)
+                || (flushesBeforeAck && faultIntervalsMs.containsKey(SimFault.POWER_LOSS))) {
             // All machines may lose power at once, which leaves no tolerance for further data loss.
             faultIntervalsMs.keySet().removeAll(DATA_LOSS_FAULTS);
         }
@@ -192,6 +198,14 @@ public record Scenario(
             addLaggingReplicas(seed, faultIntervalsMs, excludedFaults);
         }
         return faultIntervalsMs;
+    }
+
+    /// Only the current feature level compares the logs.
+    private static void addPowerCuts(long seed, Map<SimFault, Long> faultIntervalsMs) {
+        var random = new SimRandom(seed, 10_800);
+        if (random.chance(POWER_CUTS_PROBABILITY) && !drawsLevel4(seed)) {
+            faultIntervalsMs.put(SimFault.POWER_CUT, random.between(400, 1500));
+        }
     }
 
     /// An unclean election removes records only if the in-sync replicas are fenced while another
@@ -233,7 +247,7 @@ public record Scenario(
                 || has(SimFault.RETENTION)
                 || has(SimFault.RECREATION)
                 || has(SimFault.TIERING_DISABLED)
-                || allowsUncleanElections();
+                || mayLoseCommitted();
     }
 
     public int transactionalProducers() {
@@ -426,7 +440,14 @@ public record Scenario(
 
     /// Returns whether a node may lose data.
     public boolean mayLoseData() {
-        return has(SimFault.POWER_LOSS) || DATA_LOSS_FAULTS.stream().anyMatch(this::has);
+        return has(SimFault.POWER_LOSS)
+                || has(SimFault.POWER_CUT)
+                || DATA_LOSS_FAULTS.stream().anyMatch(this::has);
+    }
+
+    /// Returns whether an election may remove committed records.
+    public boolean mayLoseCommitted() {
+        return allowsUncleanElections() || has(SimFault.POWER_CUT);
     }
 
     public boolean allowsUncleanElections() {

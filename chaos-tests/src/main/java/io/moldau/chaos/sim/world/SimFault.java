@@ -112,7 +112,11 @@ public enum SimFault {
     /// The local retention of the tiered topic changes, or its uploads are paused or resumed.
     LOCAL_RETENTION,
     /// Tiered storage is disabled, which deletes the remote records, and is enabled again.
-    TIERING_DISABLED;
+    TIERING_DISABLED,
+
+    /// All machines lose power at once, each with a loss of its own, and return in any order. An
+    /// acknowledged record must survive if a replica that answers still has it.
+    POWER_CUT;
 
     /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field
     /// `faults` still contains it.

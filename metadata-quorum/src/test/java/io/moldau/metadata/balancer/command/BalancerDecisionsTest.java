@@ -159,7 +159,7 @@ class BalancerDecisionsTest {
     }
 
     @Test
-    void anOnlyReplicaThatLosesItsDiskDuringAMoveLeadsAgain() {
+    void aPartitionWhoseOnlyReplicaLosesItsDiskDuringAMoveElectsALeader() {
         var image = after(move(0, 2), after(orders(false, 1), finalized(registered())));
         image = after(Images.fence(1, image), image);
         var node = Images.node(1, 99, null);
@@ -178,8 +178,12 @@ class BalancerDecisionsTest {
                                 false),
                         image);
         image = after(Images.unfence(1, image), image);
+        var replicas = image.partition("orders", 0).replicas();
+        image =
+                Images.afterReports(
+                        "orders", image, replicas.stream().mapToInt(id -> id).toArray());
 
-        assertThat(image.partition("orders", 0).leader()).isEqualTo(1);
+        assertThat(image.partition("orders", 0).isr()).hasSize(1).isSubsetOf(replicas);
     }
 
     @Test

@@ -32,6 +32,7 @@ public enum ProblemKind {
     BACKUP_INCOMPLETE(Severity.WARNING, Health.HEALTHY, "incomplete-backups"),
     BACKUP_DAMAGED(Severity.WARNING, Health.HEALTHY, "damaged-backups"),
     BACKUP_KEYS_DIFFER(Severity.WARNING, Health.HEALTHY, "backup-keys"),
+    RECORDS_MAY_BE_LOST(Severity.WARNING, Health.HEALTHY, "lost-records"),
     TOPICS_AT_RISK(Severity.WARNING, Health.HEALTHY, "topics-at-risk"),
     DISK_FILLING(Severity.WARNING, Health.HEALTHY, "filling-disks"),
     CERTIFICATE_EXPIRING(Severity.WARNING, Health.HEALTHY, "certificates"),
@@ -79,11 +80,12 @@ public enum ProblemKind {
                 .orElse(problem.severity() == Severity.CRITICAL ? Health.DEGRADED : Health.HEALTHY);
     }
 
-    /// Returns true if something has failed, and false if the problem only warns of a failure to
-    /// come or of high load.
+    /// Returns true if something is failing, and false if the problem only warns of a failure to
+    /// come, of one that has ended, or of high load.
     public static boolean isFailure(Problem problem) {
-        var forecasts =
+        var warnings =
                 Set.of(
+                        RECORDS_MAY_BE_LOST,
                         TOPICS_AT_RISK,
                         DISK_FILLING,
                         CERTIFICATE_EXPIRING,
@@ -92,7 +94,7 @@ public enum ProblemKind {
                         NODE_NEAR_LIMIT,
                         GROUP_LAGGING);
         return problem.severity() == Severity.CRITICAL
-                || of(problem).filter(forecasts::contains).isEmpty();
+                || of(problem).filter(warnings::contains).isEmpty();
     }
 
     /// Returns empty for a kind of a later release.

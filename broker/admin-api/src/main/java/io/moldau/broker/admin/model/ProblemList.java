@@ -26,9 +26,11 @@ import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.balancer.BalancerStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.TopicPartition;
@@ -60,6 +62,7 @@ public final class ProblemList {
 
     private final List<Problem> problems = new ArrayList<>();
     private boolean hasController = true;
+    private final Map<TopicPartition, Long> firstLostOffsets = new HashMap<>();
     private final Map<Condition, List<TopicPartition>> partitions = new LinkedHashMap<>();
     private final Map<ReplicationRisk, List<TopicPartition>> risks = new LinkedHashMap<>();
 
@@ -97,6 +100,16 @@ public final class ProblemList {
                 OFFLINE_PARTITIONS,
                 "no leader, because no replica is known to have the records",
                 "Stop any node that has lost its log, and run 'moldau partitions elect TOPIC --unclean', which may lose records",
+                partition);
+    }
+
+    /// Adds a partition whose leader was elected although no replica was known to be complete.
+    public void addPossibleLoss(TopicPartition partition, long firstOffset) {
+        firstLostOffsets.put(partition, firstOffset);
+        addPartition(
+                ProblemKind.RECORDS_MAY_BE_LOST,
+                "had an election that may have lost acknowledged records",
+                "Compare them with what the producers have sent. 'moldau strays export TOPIC' prints the lost records that a replica still had",
                 partition);
     }
 
@@ -343,12 +356,16 @@ public final class ProblemList {
                 affected.size());
     }
 
-    private static Problem describe(Condition condition, int count, List<TopicPartition> visible) {
+    private Problem describe(Condition condition, int count, List<TopicPartition> visible) {
+        Function<TopicPartition, String> nameOf =
+                condition.kind() == ProblemKind.RECORDS_MAY_BE_LOST
+                        ? each -> each + " from offset " + firstLostOffsets.get(each)
+                        : TopicPartition::toString;
         var order =
                 Comparator.comparing((TopicPartition each) -> Topic.isInternal(each.topic()))
                         .thenComparing(TopicPartition::topic)
                         .thenComparingInt(TopicPartition::partition);
-        var names = visible.stream().sorted(order).map(TopicPartition::toString).toList();
+        var names = visible.stream().sorted(order).map(nameOf).toList();
         var subject = count == 1 ? "1 partition has " : count + " partitions have ";
         var end = names.isEmpty() ? "" : " (%s)".formatted(NameLists.abbreviate(names));
         var topics = visible.stream().map(TopicPartition::topic).distinct().toList();

@@ -65,6 +65,9 @@ import io.moldau.broker.admin.model.RecordModel.RecordPage;
 import io.moldau.broker.admin.model.RecordModel.ResendRequest;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.SessionModel.Session;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
+import io.moldau.broker.admin.model.StrayModel.TopicStray;
 import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
@@ -249,6 +252,18 @@ public final class ApiRoutes {
     public static final ApiRoute<ExportRequest, Download> EXPORT =
             route("GET /topics/{topic}/export", ExportRequest.class, Download.class)
                     .summary("Returns records as JSON Lines or CSV")
+                    .requires(onTopic(READ, ApiKeys.FETCH));
+    public static final ApiRoute<TopicListRequest, Page<TopicStray>> STRAYS =
+            list("GET /topics/{topic}/strays", TopicListRequest.class, TopicStray.class)
+                    .summary(
+                            "Lists the records that replicas have kept after an election that lost them")
+                    .requires(onTopic(READ, ApiKeys.FETCH));
+    public static final ApiRoute<StrayRecordsRequest, StrayRecordPage> STRAY_RECORDS =
+            route(
+                            "GET /topics/{topic}/strays/records",
+                            StrayRecordsRequest.class,
+                            StrayRecordPage.class)
+                    .summary("Reads such records from one node")
                     .requires(onTopic(READ, ApiKeys.FETCH));
     public static final ApiRoute<ProduceRecordRequest, Produced> PRODUCE =
             route("POST /topics/{topic}/records", ProduceRecordRequest.class, Produced.class)

@@ -12,6 +12,9 @@ import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
+import io.moldau.broker.admin.model.StrayModel.TopicStray;
 import io.moldau.broker.admin.model.TopicModel.StoreRequests;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
@@ -48,6 +51,10 @@ public final class NodeQueries {
             NodeQuery.of("segments", TopicRequest.class, SegmentsReport.class);
     public static final NodeQuery<TopicRequest, TiersReport> TIERS =
             NodeQuery.of("tiers", TopicRequest.class, TiersReport.class);
+    public static final NodeQuery<TopicRequest, StraysReport> STRAYS =
+            NodeQuery.of("strays", TopicRequest.class, StraysReport.class);
+    public static final NodeQuery<StrayRecordsRequest, StrayRecordsReport> STRAY_RECORDS =
+            NodeQuery.of("stray-records", StrayRecordsRequest.class, StrayRecordsReport.class);
     public static final NodeQuery<Empty, GroupsReport> GROUPS =
             NodeQuery.of("groups", Empty.class, GroupsReport.class);
     public static final NodeQuery<GroupRequest, OffsetsReport> OFFSETS =
@@ -165,6 +172,11 @@ public final class NodeQueries {
     public record SizesReport(List<ReplicaSize> replicas) {}
 
     public record ReplicaSize(String topic, int partition, long bytes) {}
+
+    public record StraysReport(List<TopicStray> strays) {}
+
+    /// @param page null if the node has no such stray
+    public record StrayRecordsReport(@Nullable StrayRecordPage page) {}
 
     public record SegmentsReport(List<TopicSegment> segments) {}
 

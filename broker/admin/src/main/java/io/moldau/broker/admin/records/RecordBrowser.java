@@ -3,6 +3,7 @@ package io.moldau.broker.admin.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.cluster.NodeQueries;
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.RecordModel.ExportFormat;
 import io.moldau.broker.admin.model.RecordModel.ExportRequest;
@@ -10,6 +11,8 @@ import io.moldau.broker.admin.model.RecordModel.ReadRecordsRequest;
 import io.moldau.broker.admin.model.RecordModel.RecordPage;
 import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.model.RecordModel.StopReason;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.Download;
 import io.moldau.broker.records.file.RecordCsv;
@@ -100,6 +103,25 @@ public final class RecordBrowser {
             read = new RecordRead(call, topic, query.continuedAt(read.cursor()), selection, null);
         }
         return read;
+    }
+
+    /// Reads the records that a replica has kept after an election that lost them.
+    public StrayRecordPage readStray(ApiCall call, StrayRecordsRequest request) {
+        var audit = new RecordAudit(call, "ExportRecords", call.topic(request.topic()).name());
+        return audit.record(() -> {
+            var page =
+                    limiter.run(() ->
+                                    call.query(request.node(), NodeQueries.STRAY_RECORDS, request))
+                            .page();
+            if (page == null) {
+                throw ApiException.of(
+                        Errors.RESOURCE_NOT_FOUND,
+                        "Node %s has no such stray of topic %s: it may have expired or been deleted."
+                                .formatted(request.node(), request.topic()));
+            }
+            audit.with("stray", request.name()).with("records", page.lines().size());
+            return page;
+        });
     }
 
     /// An incomplete export has [#CURSOR_HEADER], and `-partial` in its file name.

@@ -104,6 +104,7 @@ public final class ApiDispatcher implements HttpApi {
         var resender = new RecordResender(clock, reads);
         handlers.on(ApiRoutes.RECORDS, browser::read);
         handlers.on(ApiRoutes.EXPORT, browser::export);
+        handlers.on(ApiRoutes.STRAY_RECORDS, browser::readStray);
         handlers.on(ApiRoutes.PRODUCE, producer::produce);
         handlers.on(ApiRoutes.RESEND_PLAN, resender::plan);
         handlers.on(ApiRoutes.RESEND, resender::resend);

@@ -12,6 +12,7 @@ import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemList;
 import io.moldau.broker.admin.model.ReplicationRisk;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
@@ -28,8 +29,10 @@ import org.apache.kafka.common.resource.ResourceType;
 /// only topics and groups that the user may describe.
 public final class ProblemFinder {
     private final List<ProblemSource> features;
+    private final Clock clock;
 
-    public ProblemFinder(List<ProblemSource> features) {
+    public ProblemFinder(List<ProblemSource> features, Clock clock) {
+        this.clock = clock;
         this.features = features;
     }
 
@@ -142,10 +145,15 @@ public final class ProblemFinder {
         }
     }
 
-    private static void checkPartitions(ClusterImage image, ProblemList problems) {
+    private void checkPartitions(ClusterImage image, ProblemList problems) {
         for (var topic : image.topics()) {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 var partition = topic.partitions().get(index);
+                var loss = partition.possibleLoss();
+                if (loss != null && loss.isRecent(clock.wallMs())) {
+                    problems.addPossibleLoss(
+                            new TopicPartition(topic.name(), index), loss.firstOffset());
+                }
                 if (partition.needsUncleanElection()) {
                     problems.addWithoutEligibleReplica(new TopicPartition(topic.name(), index));
                 } else if (partition.leader() == PartitionImage.NO_LEADER) {

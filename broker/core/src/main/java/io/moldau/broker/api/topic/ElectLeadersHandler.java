@@ -11,9 +11,11 @@ import io.moldau.metadata.Outcome.PartitionOutcome;
 import io.moldau.metadata.TopicPartitions;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
@@ -29,6 +31,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// A null topic list means all partitions; the response then omits those that needed no election.
 public record ElectLeadersHandler(MetadataAccess metadata)
         implements RequestHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
+    private static final long POLL_MS = 20;
+    private static final long WAIT_MS_MAX = 20_000;
+
     @Override
     public CompletableFuture<ElectLeadersResponseData> handle(
             RequestContext context, ElectLeadersRequestData request) {
@@ -49,7 +54,40 @@ public record ElectLeadersHandler(MetadataAccess metadata)
                                         new TopicPartitions(topic.topic(), topic.partitions()))
                                 .toList();
         return metadata.submit(new ElectLeaders(type.get(), topics))
+                .thenCompose(outcome ->
+                        type.get() == ElectionType.UNCLEAN
+                                        && outcome
+                                                instanceof Outcome.PartitionOutcomes(var elections)
+                                ? awaitLeaders(
+                                        elections, Math.min(request.timeoutMs(), WAIT_MS_MAX))
+                                : CompletableFuture.completedFuture(outcome))
                 .thenApply(outcome -> response(request, outcome));
+    }
+
+    /// An unclean election ends when the replicas have reported their logs.
+    private CompletableFuture<Outcome> awaitLeaders(
+            List<PartitionOutcome> elections, long remainingMs) {
+        if (remainingMs > 0 && elections.stream().anyMatch(this::isPending)) {
+            var delay = CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS);
+            return CompletableFuture.runAsync(() -> {}, delay)
+                    .thenCompose(_ -> awaitLeaders(elections, remainingMs - POLL_MS));
+        }
+        var results =
+                elections.stream()
+                        .map(each ->
+                                isPending(each)
+                                        ? new PartitionOutcome(
+                                                each.topic(),
+                                                each.partition(),
+                                                Errors.REQUEST_TIMED_OUT,
+                                                "The replicas have not reported their logs yet. The election continues; check their nodes and disks.")
+                                        : each);
+        return CompletableFuture.completedFuture(new Outcome.PartitionOutcomes(results.toList()));
+    }
+
+    private boolean isPending(PartitionOutcome election) {
+        var partition = metadata.image().partition(election.topic(), election.partition());
+        return election.error() == Errors.NONE && partition != null && partition.isComparingLogs();
     }
 
     private static Optional<ElectionType> type(byte id) {

@@ -100,6 +100,12 @@ public final class ClusterSettings {
                                     + " a node and elects other leaders for its partitions. A"
                                     + " node whose process has exited is fenced immediately.")
                     .withValidator(Range.atLeast(100));
+    public static final Setting UNCLEAN_RECOVERY_TIMEOUT_MS =
+            ofLong(
+                            "unclean.recovery.timeout.ms",
+                            10_000,
+                            "How long a partition whose in-sync replicas may all have lost records, as in a power failure, waits for its absent replicas once its former leader has returned. It then elects the best log of the others. An unclean election waits at most 5 s.")
+                    .withValidator(Range.atLeast(0));
     public static final Setting CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS =
             ofInt(
                             "controller.quorum.election.timeout.ms",
@@ -265,6 +271,7 @@ public final class ClusterSettings {
                     BROKER_SLOW_THRESHOLD_MS,
                     BROKER_RECOVERY_TIME_MS,
                     QUORUM_VOTER_REPLACE_AFTER_MS,
+                    UNCLEAN_RECOVERY_TIMEOUT_MS,
                     UPGRADE_FINALIZE_AFTER_MS,
                     CONTROLLED_SHUTDOWN_ENABLE,
                     AUTO_LEADER_REBALANCE_ENABLE,

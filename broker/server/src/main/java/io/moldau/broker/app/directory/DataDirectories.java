@@ -17,7 +17,6 @@ import io.moldau.env.PinnedDisk;
 import io.moldau.log.directory.DirectoryInUseException;
 import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.PartitionId;
 import io.moldau.quorum.bootstrap.DirectoryHistory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +27,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,8 +36,7 @@ import org.slf4j.LoggerFactory;
 /// A node that has run before starts without an unusable directory, unless it holds the metadata.
 /// The partitions in that directory are offline, and all others are served.
 ///
-/// Each directory is [pinned][PinnedDisk] and [stamped][DirectoryStamp] while the node runs. At
-/// startup, this class decides whether the directories still have all acknowledged records.
+/// Each directory is [pinned][PinnedDisk] and [stamped][DirectoryStamp] while the node runs.
 public final class DataDirectories implements AutoCloseable {
     /// Has its released name, which log queries and logger levels use.
     private static final Logger LOGGER =
@@ -48,7 +45,6 @@ public final class DataDirectories implements AutoCloseable {
     private static final long RESERVE_BYTES_MAX = 16L << 20;
     private static final long RESERVE_BYTES_MIN = 4L << 20;
     private static final int RESERVE_DIVISOR = 50;
-    private static final String QUORUM_LOCK = "lock";
 
     private final BrokerConfig config;
     private final Clock clock;
@@ -61,10 +57,7 @@ public final class DataDirectories implements AutoCloseable {
     private volatile DirectoryHistory history;
     private final Map<Path, PinnedDisk> disks = new HashMap<>();
     private boolean registered;
-    private boolean hasUnreportedLoss;
-    private final PossibleLoss loss = new PossibleLoss();
-    private Set<PartitionId> intactReplicas = Set.of();
-    private boolean metadataMayBeCopy;
+    private StartVerdict verdict;
 
     /// The generation that the cluster knows of these directories.
     private long registeredGeneration;
@@ -109,7 +102,7 @@ public final class DataDirectories implements AutoCloseable {
         directories.stream()
                 .filter(dir -> dir.isOnline() && inspection.isOutdated(dir.root()))
                 .forEach(DataDir::markOutdated);
-        checkLastShutdown();
+        verdict = new StartVerdict(config, directories, hasRun);
         readAssignedReplicas();
         watched.addAll(directories);
         watchMetadata();
@@ -122,48 +115,8 @@ public final class DataDirectories implements AutoCloseable {
         }
     }
 
-    /// Must run before the directories are stamped again.
-    private void checkLastShutdown() {
-        boolean isSameBoot = UncleanShutdownDetector.isSameBoot(config.metadataDir());
-        metadataMayBeCopy = !isSameBoot || mayBeCopy(config.quorumDir(), QUORUM_LOCK);
-        for (var dir : directories) {
-            var logs = dir.logs();
-            boolean wasClosed = logs != null && logs.cleanShutdown();
-            if (dir.isOutdated()) {
-                onPossibleLoss(dir.root(), "it is empty or an older copy");
-            } else if (!wasClosed && !isSameBoot) {
-                onPossibleLoss(dir.root(), "the machine may have restarted after a crash");
-            } else if (!wasClosed && logs != null && mayBeCopy(dir.root(), LogDirectory.LOCK)) {
-                onPossibleLoss(dir.root(), "it may have been copied or remounted after a crash");
-            }
-        }
-    }
-
-    private static boolean mayBeCopy(Path directory, String lock) {
-        return DirectoryFingerprint.mayBeCopy(directory, directory.resolve(lock));
-    }
-
     private void stamp(DataDir dir, Path root, String lock) {
         dir.watch(new DirectoryStamp(disks.get(root), DirectoryFingerprint.of(root.resolve(lock))));
-    }
-
-    /// Makes this start, and each later one until the node has registered, report a loss.
-    private void onPossibleLoss(Path directory, String reason) {
-        onPossibleLoss(directory, reason, List.of(directory));
-    }
-
-    /// @param affected the log directories of which no replica can be trusted
-    private void onPossibleLoss(Path directory, String reason, List<Path> affected) {
-        loss.add(affected);
-        hasUnreportedLoss = true;
-        UncleanShutdownDetector.forgetBootId(config.metadataDir());
-        if (identity().isPresent()) {
-            LOGGER.atInfo()
-                    .addKeyValue("directory", directory)
-                    .addKeyValue("reason", reason)
-                    .log(
-                            "data directory may lack records; the affected replicas do not count as in sync");
-        }
     }
 
     /// Compares the directories with what the cluster knows of them. Must be called after
@@ -173,22 +126,8 @@ public final class DataDirectories implements AutoCloseable {
         var node = image.node(nodeId);
         if (node != null && node.directoryId().equals(own.metadataId())) {
             registeredGeneration = DirectoryHistory.generationOf(node.incarnation());
-            if (registeredGeneration > own.number()) {
-                onPossibleLoss(
-                        config.metadataDir(),
-                        "the node has run with a newer copy of it",
-                        config.logDirs());
-            }
         }
-        MissingLogs.findAny(directories, assigned, image, nodeId)
-                .ifPresent(partition ->
-                        onPossibleLoss(
-                                config.logDirs().getFirst(),
-                                "no log directory has the partition " + partition,
-                                List.of()));
-        if (hasUnreportedLoss) {
-            intactReplicas = loss.intactReplicas(directories);
-        }
+        verdict.complete(image, nodeId, assigned, registeredGeneration > own.number());
     }
 
     /// Must run before the quorum starts and appends to its log.
@@ -347,20 +286,9 @@ public final class DataDirectories implements AutoCloseable {
         return List.copyOf(watched);
     }
 
-    /// Returns true if the directories have all records that the node has acknowledged.
-    public boolean areUpToDate() {
-        return !hasUnreportedLoss;
-    }
-
-    /// Returns the replicas that have all of their records although the directories are not [up to
-    /// date][#areUpToDate()], as [#checkAgainst] has found them.
-    public Set<PartitionId> intactReplicas() {
-        return intactReplicas;
-    }
-
-    /// Returns false if the quorum's directory is certainly the one that the last process has left.
-    public boolean metadataMayBeCopy() {
-        return metadataMayBeCopy;
+    /// Returns the verdict of this start, which [#checkAgainst] completes.
+    public StartVerdict verdict() {
+        return verdict;
     }
 
     /// Returns the reason why the node must stop because `directory` is offline, or empty if it can
@@ -389,7 +317,7 @@ public final class DataDirectories implements AutoCloseable {
     public void writeIdentity(String clusterId, int nodeId, Path metadata, Uuid metadataId) {
         verifyUnchanged();
         pin(config.quorumDir());
-        stamp(metadataDirectory(), config.quorumDir(), QUORUM_LOCK);
+        stamp(metadataDirectory(), config.quorumDir(), StartVerdict.QUORUM_LOCK);
         var previousIds = inspection.recovery().previousIds();
         generation =
                 generation.map(current ->
@@ -450,7 +378,7 @@ public final class DataDirectories implements AutoCloseable {
     public void onRegistered() {
         registered = true;
         advanceGeneration();
-        hasUnreportedLoss = false;
+        verdict.onReported();
         if (!metadataDirectory().isUnchanged()) {
             return; // The disk monitor stops the node.
         }
@@ -476,6 +404,7 @@ public final class DataDirectories implements AutoCloseable {
             registered = false;
             advanceGeneration(); // Marks any copy taken while the node ran as outdated.
         }
-        directories.forEach(hasUnreportedLoss ? DataDir::abandon : DataDir::close);
+        directories.forEach(
+                verdict == null || verdict.isUpToDate() ? DataDir::close : DataDir::abandon);
     }
 }

@@ -34,6 +34,7 @@ import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.model.RecordModel.ResendRequest;
 import io.moldau.broker.admin.model.SessionModel;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
 import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
@@ -118,6 +119,10 @@ class ApiAccessTest {
                     new Sample<>(
                             ApiRoutes.EXPORT,
                             new ExportRequest(TOPIC, ALL_RECORDS, null, null, false)),
+                    new Sample<>(ApiRoutes.STRAYS, new TopicListRequest(TOPIC, FIRST_PAGE)),
+                    new Sample<>(
+                            ApiRoutes.STRAY_RECORDS,
+                            new StrayRecordsRequest(TOPIC, 1, "../" + TOPIC + "-0", null)),
                     new Sample<>(ApiRoutes.GROUPS, new GroupsRequest(FIRST_PAGE, null, null, null)),
                     new Sample<>(ApiRoutes.GROUP, new GroupRequest(GROUP)),
                     new Sample<>(ApiRoutes.GROUP_OFFSETS, new GroupListRequest(GROUP, FIRST_PAGE)),
@@ -532,6 +537,14 @@ class ApiAccessTest {
         assertThat(Stream.concat(PUBLIC.stream(), SAMPLES.stream()))
                 .allSatisfy(sample -> {
                     var response = sample.send(script);
+                    if (sample.route()
+                            .equals(
+                                    ApiRoutes
+                                            .STRAY_RECORDS)) { // A path is not the name of a stray.
+                        assertThat(response.body()).contains("no such stray");
+                        assertThat(audit.next("result")).containsExactly("FAILED");
+                        return;
+                    }
                     assertThat(response.status())
                             .as("%s: %s", sample.route(), response.body())
                             .isEqualTo(200);

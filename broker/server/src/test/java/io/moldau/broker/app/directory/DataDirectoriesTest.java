@@ -240,7 +240,7 @@ class DataDirectoriesTest {
             var config = config(Map.of(), a, b);
             try (var directories =
                     DataDirectories.open(config, DataInspection.of(config), Clock.system())) {
-                assertThat(directories.areUpToDate()).isFalse();
+                assertThat(directories.verdict().isUpToDate()).isFalse();
             }
         }
         start(a, b).close();

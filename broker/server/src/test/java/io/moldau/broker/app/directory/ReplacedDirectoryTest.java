@@ -46,7 +46,7 @@ class ReplacedDirectoryTest {
 
     private static boolean areUpToDate(Path... logDirs) {
         try (var directories = open(logDirs)) {
-            return directories.areUpToDate();
+            return directories.verdict().isUpToDate();
         }
     }
 

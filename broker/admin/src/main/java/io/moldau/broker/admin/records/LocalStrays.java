@@ -1,0 +1,118 @@
+package io.moldau.broker.admin.records;
+
+import io.moldau.broker.admin.cluster.NodeQueries.StrayRecordsReport;
+import io.moldau.broker.admin.cluster.NodeQueries.StraysReport;
+import io.moldau.broker.admin.model.RecordModel.ExportFormat;
+import io.moldau.broker.admin.model.RecordModel.TransactionOutcome;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
+import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
+import io.moldau.broker.admin.model.StrayModel.TopicStray;
+import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.records.codec.CodecOptions;
+import io.moldau.broker.records.codec.Decoder;
+import io.moldau.broker.records.codec.RecordPart;
+import io.moldau.broker.records.codec.RecordView;
+import io.moldau.env.Clock;
+import io.moldau.log.layout.StrayRecords;
+import io.moldau.log.layout.TruncatedRecords;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.record.internal.Record;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the [TruncatedRecords] of this node for the admin API. Thread-safe.
+@NullMarked
+public record LocalStrays(ReplicaManager replicas, Clock clock) {
+    private static final int PAGE_BYTES = 512 << 10;
+
+    public StraysReport list(String topic) {
+        return new StraysReport(
+                copiesOf(topic).stream()
+                        .map(copy ->
+                                new TopicStray(
+                                        replicas.nodeId(),
+                                        nameOf(copy),
+                                        copy.partition(),
+                                        copy.firstOffset(),
+                                        copy.endOffset(),
+                                        copy.createdMs(),
+                                        copy.expiresAtMs()))
+                        .toList());
+    }
+
+    /// The name only selects among the topic's copies, and never becomes a path.
+    public StrayRecordsReport read(StrayRecordsRequest request) {
+        var copy =
+                copiesOf(request.topic()).stream()
+                        .filter(each -> nameOf(each).equals(request.name()))
+                        .findFirst();
+        return new StrayRecordsReport(copy.map(each -> read(each, request)).orElse(null));
+    }
+
+    private List<TruncatedRecords> copiesOf(String name) {
+        var topic = replicas.image().topic(name);
+        return topic == null
+                ? List.of()
+                : replicas.logManager().truncatedCopies().of(topic.id(), clock.wallMs()).stream()
+                        .filter(copy -> Files.exists(copy.path()))
+                        .toList();
+    }
+
+    private static String nameOf(TruncatedRecords copy) {
+        return copy.path().getFileName().toString();
+    }
+
+    private static StrayRecordPage read(TruncatedRecords copy, StrayRecordsRequest request) {
+        var page = new PageBuilder(request.topic(), copy.partition());
+        long from = Math.max(copy.firstOffset(), Objects.requireNonNullElse(request.offset(), 0L));
+        try {
+            var corrupt = StrayRecords.read(copy.path(), from, page);
+            return new StrayRecordPage(page.lines, page.nextOffset, !corrupt.isEmpty());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static final class PageBuilder implements StrayRecords.Visitor {
+        private final RecordView.Decoders decoders =
+                new RecordView.Decoders(
+                        new Decoder(CodecOptions.of(RecordPart.KEY, null), null),
+                        new Decoder(CodecOptions.of(RecordPart.VALUE, null), null));
+        private final RecordRenderer<String> renderer = RecordRenderer.lines(ExportFormat.JSON);
+        private final List<String> lines = new ArrayList<>();
+        private final String topic;
+        private final int partition;
+        private long bytes;
+        private @Nullable Long nextOffset;
+
+        PageBuilder(String topic, int partition) {
+            this.topic = topic;
+            this.partition = partition;
+        }
+
+        @Override
+        public boolean visit(Record record, StrayRecords.Outcome outcome) {
+            if (!lines.isEmpty() && bytes + record.sizeInBytes() > PAGE_BYTES) {
+                nextOffset = record.offset();
+                return false;
+            }
+            var transaction =
+                    switch (outcome) {
+                        case NO_TRANSACTION -> null;
+                        case COMMITTED -> TransactionOutcome.COMMITTED;
+                        case ABORTED -> TransactionOutcome.ABORTED;
+                        case OPEN -> TransactionOutcome.PENDING;
+                    };
+            var stored = new StoredRecord(partition, record, -1, transaction);
+            var line = renderer.render(stored, stored.view(topic, decoders));
+            bytes += line.bytes();
+            lines.add(line.value().stripTrailing());
+            return true;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.moldau.broker.partition;
+
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
+import io.moldau.metadata.MetadataCommand.ReportLogs;
+import io.moldau.metadata.MetadataCommand.ReportedLog;
+import io.moldau.metadata.MetadataStore;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.election.LogRange;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/// Submits the logs of this node's replicas for elections that compare them. Reports that arrive
+/// while a command is in flight share the next. A replica repeats its report until the metadata has
+/// it. Thread-safe.
+@NullMarked
+final class LogReporter {
+    private static final int LOGS_PER_COMMAND = 2_000;
+
+    private final ReplicaManager replicaManager;
+    private final MetadataStore metadata;
+    private final ClusterAccess cluster;
+    private final Map<PartitionId, ReportedLog> queued = new LinkedHashMap<>();
+    private boolean isInFlight;
+
+    LogReporter(ReplicaManager replicaManager, MetadataStore metadata, ClusterAccess cluster) {
+        this.replicaManager = replicaManager;
+        this.metadata = metadata;
+        this.cluster = cluster;
+    }
+
+    /// @param hasBeenInSync whether the replica has been in the ISR since the node started
+    void report(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {
+        var former = hasBeenInSync ? null : cluster.formerLeaderships().get(partition.id());
+        synchronized (this) {
+            queued.put(partition.id(), new ReportedLog(partition, log, former));
+            if (isInFlight) {
+                return;
+            }
+            isInFlight = true;
+        }
+        submitNext();
+    }
+
+    private void submitNext() {
+        var logs = takeQueued();
+        if (!logs.isEmpty()) {
+            var command =
+                    new ReportLogs(
+                            replicaManager.nodeId(),
+                            cluster.nodeEpoch(),
+                            replicaManager.clock().wallMs(),
+                            logs);
+            var _ = metadata.submit(command).whenComplete((_, _) -> submitNext());
+        }
+    }
+
+    private synchronized List<ReportedLog> takeQueued() {
+        var logs = queued.values().stream().limit(LOGS_PER_COMMAND).toList();
+        logs.forEach(each -> queued.remove(each.partition().id()));
+        isInFlight = !logs.isEmpty();
+        return logs;
+    }
+}

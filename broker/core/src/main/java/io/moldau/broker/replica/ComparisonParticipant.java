@@ -1,0 +1,110 @@
+package io.moldau.broker.replica;
+
+import io.moldau.log.PartitionLog;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.LogRange;
+import io.moldau.metadata.tier.TieredLogs;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/// A replica's part in the elections that compare logs. Confined to the partition's shard thread.
+@NullMarked
+final class ComparisonParticipant {
+    private static final long REPEAT_AFTER_MS = 1_000;
+
+    private final ReplicaContext context;
+    private final ReplicaLogHandle logHandle;
+    private boolean hasBeenInSync;
+    private int reportedEpoch = -1;
+    private long reportedAtMs;
+
+    ComparisonParticipant(ReplicaContext context, ReplicaLogHandle logHandle) {
+        this.context = context;
+        this.logHandle = logHandle;
+    }
+
+    /// Reports the log if an election needs it. A log cannot grow while it has no leader, but a
+    /// disk failure can shorten it, so a report that differs from the log is replaced.
+    void update(PartitionView view) {
+        var image = view.image();
+        if (!context.peers().isNodeRegistered()) {
+            return;
+        }
+        hasBeenInSync |= image.isr().contains(context.nodeId());
+        var comparison = image.comparison();
+        if (comparison == null
+                || !image.isComparingLogs()
+                || logHandle.isOpeningAsync()
+                || (reportedEpoch == image.leaderEpoch()
+                        && context.nowMs() - reportedAtMs < REPEAT_AFTER_MS)) {
+            return;
+        }
+        var log = logHandle.log();
+        var known = comparison.reportOf(context.nodeId());
+        if (known == null || known.log().endOffset() != log.logEndOffset()) {
+            reportedEpoch = image.leaderEpoch();
+            reportedAtMs = context.nowMs();
+            var id = new PartitionId(context.topicId(), context.name().partition());
+            context.peers()
+                    .reportLog(
+                            new ComparedPartition(id, reportedEpoch),
+                            rangeOf(log, view),
+                            hasBeenInSync);
+        }
+    }
+
+    /// Returns true until the metadata has the report.
+    boolean needsTicks(PartitionImage image) {
+        var comparison = image.comparison();
+        return comparison != null
+                && image.isComparingLogs()
+                && !comparison.hasAnswered(context.nodeId());
+    }
+
+    private static LogRange rangeOf(PartitionLog log, PartitionView view) {
+        long start = log.logStartOffset();
+        var epochs = new ArrayDeque<LogRange.Epoch>();
+        for (long end = log.logEndOffset();
+                end > start && epochs.size() < LogRange.EPOCHS_MAX;
+                end = epochs.getFirst().firstOffset()) {
+            int epoch = log.epochOf(end - 1).orElse(-1);
+            long first =
+                    epoch <= 0
+                            ? start
+                            : Math.clamp(log.endOffsetFor(epoch - 1).endOffset(), start, end - 1);
+            epochs.addFirst(new LogRange.Epoch(epoch, first));
+        }
+        long required = requiredStart(log, view.image());
+        return new LogRange(
+                Math.min(required, TieredLogs.startOffset(view.tier(), required)),
+                log.highWatermark(),
+                log.logEndOffset(),
+                List.copyOf(epochs));
+    }
+
+    /// Deletes the records that another replica had deleted before the last comparison. The log
+    /// must be open, and no role may be running on it.
+    void deleteAsOthersHave(PartitionImage image, HighWatermarkTracker highWatermark) {
+        var log = logHandle.log();
+        long start = requiredStart(log, image);
+        if (start > log.logStartOffset()) {
+            highWatermark.updateAsFollower(Math.max(highWatermark.offset(), start));
+            log.advanceLogStart(start);
+            logHandle.storeLogStart();
+        }
+    }
+
+    private static long requiredStart(PartitionLog log, PartitionImage image) {
+        var loss = image.possibleLoss();
+        // A log that was lost since may have other records at these offsets.
+        boolean hasDeletedRecords =
+                loss != null
+                        && loss.deletedUpTo() > log.logStartOffset()
+                        && loss.deletedUpTo() <= log.logEndOffset()
+                        && log.epochOf(loss.deletedUpTo() - 1).orElse(-1) < loss.leaderEpoch();
+        return loss != null && hasDeletedRecords ? loss.deletedUpTo() : log.logStartOffset();
+    }
+}

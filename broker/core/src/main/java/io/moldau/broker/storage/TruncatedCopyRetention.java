@@ -1,0 +1,78 @@
+package io.moldau.broker.storage;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.log.layout.TruncatedRecords;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.tier.TieredLogs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Decides how long this node keeps its [TruncatedRecords]. A copy goes when it expires, with its
+/// topic, with the deletion of the records before it, and with the replica, without which the node
+/// would not learn of such a deletion. Thread-safe.
+@NullMarked
+public final class TruncatedCopyRetention {
+    private final Supplier<List<DataDir>> directories;
+    private final Function<TopicPartition, @Nullable DataDir> directoryOf;
+    private volatile int nodeId;
+    private volatile @Nullable ClusterImage image;
+
+    TruncatedCopyRetention(
+            Supplier<List<DataDir>> directories,
+            Function<TopicPartition, @Nullable DataDir> directoryOf) {
+        this.directories = directories;
+        this.directoryOf = directoryOf;
+    }
+
+    void start(int ownId, ClusterImage first) {
+        nodeId = ownId;
+        image = first;
+    }
+
+    void onMetadata(ClusterImage next) {
+        image = next;
+    }
+
+    /// Returns the current copies of a topic in the directories that are online.
+    public List<TruncatedRecords> of(Uuid topicId, long nowMs) {
+        var copies = new ArrayList<TruncatedRecords>();
+        for (var directory : directories.get()) {
+            var logs = directory.logs();
+            if (logs != null && directory.isOnline()) {
+                copies.addAll(logs.truncatedCopies().all());
+            }
+        }
+        copies.removeIf(copy -> !copy.topicId().equals(topicId) || isObsolete(copy, nowMs));
+        return copies;
+    }
+
+    boolean isObsolete(TruncatedRecords copy, long nowMs) {
+        var current = image;
+        if (current == null) {
+            return false;
+        }
+        if (nowMs >= copy.expiresAtMs()) {
+            return true;
+        }
+        var topic = current.topic(copy.topicId());
+        if (topic == null) {
+            return !current.trash().contains(copy.topicId());
+        }
+        if (!topic.hasPartition(copy.partition())
+                || !topic.partitions().get(copy.partition()).replicas().contains(nodeId)) {
+            return true;
+        }
+        var name = new TopicPartition(topic.name(), copy.partition());
+        var directory = directoryOf.apply(name);
+        var logs = directory == null ? null : directory.logs();
+        var tier = current.tieredLogs().log(topic.id(), copy.partition());
+        return logs != null
+                && copy.isDeletedBy(TieredLogs.startOffset(tier, logs.startOffset(name)));
+    }
+}

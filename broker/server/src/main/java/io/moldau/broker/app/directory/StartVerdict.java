@@ -1,0 +1,167 @@
+package io.moldau.broker.app.directory;
+
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.storage.AssignedReplicas;
+import io.moldau.log.directory.LogDirectory;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides, once per start, which log directories may lack records that the node has acknowledged.
+/// Log recovery, the registration and the log message all follow this decision.
+/// docs/internals/directories.md has the table of the evidence.
+@NullMarked
+public final class StartVerdict {
+    /// Has its released name, which log queries and logger levels use.
+    private static final Logger LOGGER =
+            LoggerFactory.getLogger("io.moldau.broker.app.DataDirectories");
+
+    /// Keeps the registration within one entry of the metadata log.
+    private static final int INTACT_REPLICAS_MAX = 25_000;
+
+    static final String QUORUM_LOCK = "lock";
+
+    private final BrokerConfig config;
+    private final List<DataDir> directories;
+    private final boolean hasRun;
+    private final boolean metadataMayBeCopy;
+    private final Set<Path> affected = new HashSet<>();
+    private boolean hasUnreportedLoss;
+    private Set<PartitionId> intactReplicas = Set.of();
+
+    /// Examines the directories themselves. Must run before they are stamped again.
+    ///
+    /// @param hasRun false at the first start of a node
+    StartVerdict(BrokerConfig config, List<DataDir> directories, boolean hasRun) {
+        this.config = config;
+        this.directories = directories;
+        this.hasRun = hasRun;
+        boolean isSameBoot = UncleanShutdownDetector.isSameBoot(config.metadataDir());
+        metadataMayBeCopy = !isSameBoot || mayBeCopy(config.quorumDir(), QUORUM_LOCK);
+        for (var dir : directories) {
+            var logs = dir.logs();
+            boolean wasClosed = logs != null && logs.cleanShutdown();
+            if (dir.isOutdated()) {
+                add(dir.root(), "it is empty or an older copy", List.of(dir));
+            } else if (!wasClosed && !isSameBoot) {
+                add(dir.root(), "the machine may have restarted after a crash", List.of(dir));
+            } else if (!wasClosed && logs != null && mayBeCopy(dir.root(), LogDirectory.LOCK)) {
+                add(dir.root(), "it may have been copied or remounted after a crash", List.of(dir));
+            }
+        }
+    }
+
+    private static boolean mayBeCopy(Path directory, String lock) {
+        return DirectoryFingerprint.mayBeCopy(directory, directory.resolve(lock));
+    }
+
+    /// Completes the verdict with what the cluster knows. Must run before any log is opened.
+    ///
+    /// @param hasRunWithNewerCopy whether the cluster knows of a later start than the directories
+    void complete(
+            ClusterImage image,
+            int nodeId,
+            AssignedReplicas assigned,
+            boolean hasRunWithNewerCopy) {
+        if (hasRunWithNewerCopy) {
+            add(config.metadataDir(), "the node has run with a newer copy of it", directories);
+        }
+        MissingLogs.findAny(directories, assigned, image, nodeId)
+                .ifPresent(partition ->
+                        add(
+                                config.logDirs().getFirst(),
+                                "no log directory has the partition " + partition,
+                                List.of()));
+        if (hasUnreportedLoss) {
+            intactReplicas = findIntactReplicas();
+        }
+    }
+
+    /// Makes this start, and each later one until the node has registered, report a loss.
+    ///
+    /// @param untrusted the log directories of which no replica can be trusted
+    private void add(Path directory, String reason, List<DataDir> untrusted) {
+        for (var dir : untrusted) {
+            affected.add(dir.root());
+            var logs = dir.logs();
+            if (logs != null) {
+                logs.expectLostRecords();
+            }
+        }
+        hasUnreportedLoss = true;
+        UncleanShutdownDetector.forgetBootId(config.metadataDir());
+        if (hasRun) {
+            LOGGER.atInfo()
+                    .addKeyValue("directory", directory)
+                    .addKeyValue("reason", reason)
+                    .log(
+                            "data directory may lack records; the affected replicas do not count as in sync");
+        }
+    }
+
+    /// Returns the replicas that are in an unaffected directory and in no affected one.
+    private Set<PartitionId> findIntactReplicas() {
+        var intact = new HashSet<PartitionId>();
+        var suspect = new HashSet<PartitionId>();
+        for (var directory : directories) {
+            (affected.contains(directory.root()) ? suspect : intact).addAll(replicasIn(directory));
+        }
+        return PartitionId.copyOf(
+                intact.stream()
+                        .filter(id -> !suspect.contains(id))
+                        .limit(INTACT_REPLICAS_MAX)
+                        .toList());
+    }
+
+    private static List<PartitionId> replicasIn(DataDir directory) {
+        var replicas = new ArrayList<PartitionId>();
+        var logs = directory.logs();
+        if (logs == null) {
+            return replicas;
+        }
+        try {
+            logs.partitions()
+                    .forEach(log ->
+                            replicas.add(
+                                    new PartitionId(log.topicId(), log.partition().partition())));
+        } catch (UncheckedIOException _) {
+            return List.of(); // The disk monitor takes the directory offline.
+        }
+        logs.trash()
+                .entries()
+                .forEach(
+                        entry -> replicas.add(new PartitionId(entry.topicId(), entry.partition())));
+        return replicas;
+    }
+
+    /// Returns true if the directories have all records that the node has acknowledged, or the
+    /// cluster knows that they may not.
+    public boolean isUpToDate() {
+        return !hasUnreportedLoss;
+    }
+
+    /// Returns the replicas that have all of their records although the directories are not [up to
+    /// date][#isUpToDate()].
+    public Set<PartitionId> intactReplicas() {
+        return intactReplicas;
+    }
+
+    /// Returns false if the quorum's directory is certainly the one that the last process has left.
+    /// Otherwise the node compares it with what the other nodes remember before it votes.
+    public boolean metadataMayBeCopy() {
+        return metadataMayBeCopy;
+    }
+
+    void onReported() {
+        hasUnreportedLoss = false;
+    }
+}

@@ -1,0 +1,184 @@
+package io.moldau.broker.app;
+
+import static io.moldau.broker.app.DataFixture.createTopic;
+import static io.moldau.broker.app.DataFixture.produce;
+import static io.moldau.broker.app.DataFixture.records;
+import static io.moldau.broker.app.DataFixture.strays;
+import static io.moldau.broker.app.TestNodes.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.metadata.PartitionImage;
+import io.moldau.testing.Tier;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Three real nodes lose power together, and each loses another part of its log. Node 1 leads.
+class PowerCutTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final int RECORDS = 20;
+
+    @TempDir Path root;
+    private InProcessNodes nodes;
+
+    private Path logs(int id) {
+        return root.resolve("logs" + id);
+    }
+
+    private void writeRecords(long recoveryTimeoutMs) throws Exception {
+        nodes =
+                TestNodes.threeWithLogDirs(
+                        root,
+                        Map.of("unclean.recovery.timeout.ms", Long.toString(recoveryTimeoutMs)),
+                        id -> List.of(logs(id)));
+        await().atMost(TIMEOUT).until(() -> nodes.areReady(3));
+        createTopic(nodes.node(1), new NewTopic("orders", Map.of(0, List.of(1, 2, 3))));
+        try (var producer = nodes.clients().producer()) {
+            for (var value : values(0, RECORDS)) {
+                producer.send(new ProducerRecord<>("orders", value)).get();
+            }
+        }
+    }
+
+    @AfterEach
+    void stopCluster() {
+        nodes.close();
+    }
+
+    private static List<String> values(int from, int to) {
+        return IntStream.range(from, to).mapToObj(number -> "record-" + (100 + number)).toList();
+    }
+
+    /// Killing a node in this process flushes its logs, so this removes the traces of that.
+    ///
+    /// @param keptRecords for each node
+    private void cutPower(int... keptRecords) throws IOException {
+        IntStream.rangeClosed(1, 3).parallel().forEach(nodes::kill);
+        for (int id = 1; id <= 3; id++) {
+            Files.delete(root.resolve("metadata" + id).resolve("boot.id"));
+            try (var files =
+                    Files.newDirectoryStream(logs(id), "{.kafka_cleanshutdown,recovery-point-*}")) {
+                for (var file : files) {
+                    Files.delete(file);
+                }
+            }
+            try (var segment =
+                    FileChannel.open(
+                            logs(id).resolve("orders-0/00000000000000000000.log"),
+                            StandardOpenOption.WRITE)) {
+                segment.truncate(segment.size() / RECORDS * keptRecords[id - 1]);
+            }
+        }
+    }
+
+    private void start(int... ids) {
+        CompletableFuture.allOf(
+                        IntStream.of(ids)
+                                .mapToObj(id ->
+                                        CompletableFuture.runAsync(
+                                                () -> nodes.start(id), Thread::startVirtualThread))
+                                .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    private PartitionImage partition() {
+        return nodes.node(2).image().partition("orders", 0);
+    }
+
+    private void awaitIsrOf(int size) {
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        partition().possibleLoss() != null && partition().isr().size() == size);
+    }
+
+    @Test
+    void theOnlyCompleteLogWinsAndTheClusterWarns() throws Exception {
+        writeRecords(600_000);
+        cutPower(10, RECORDS, 0);
+
+        start(1, 2, 3);
+
+        awaitIsrOf(3);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(nodes.clients().readValues("orders", 0))
+                                .isEqualTo(values(0, RECORDS)));
+        assertThat(nodes.commands().output("cluster", "health", "--strict", "--wait", "60"))
+                .contains("The cluster is healthy.", "lost-records", "orders-0 from offset");
+        assertThat(strays(logs(1), logs(2), logs(3))).isEmpty();
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aLateReplicaKeepsWhatTheOthersHaveLostUntilTheRecordsAreDeleted() throws Exception {
+        // given
+        writeRecords(1_000);
+        cutPower(10, 12, RECORDS);
+        start(1, 2);
+        awaitIsrOf(2);
+        produce(nodes.node(1), "orders", 0, "after the cut");
+
+        // when
+        start(3);
+        awaitIsrOf(3);
+
+        // then
+        assertThat(nodes.clients().readValues("orders", 0))
+                .hasSize(13)
+                .endsWith("record-111", "after the cut");
+        var lines = nodes.commands().run("strays export orders");
+        assertThat(lines)
+                .zipSatisfy(
+                        values(12, RECORDS),
+                        (line, value) -> assertThat(line).contains("\"value\":\"" + value + "\""));
+        assertThat(lines.getFirst()).contains("\"offset\":12");
+        try (var admin = nodes.clients().admin()) {
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(-1))).all().get();
+        }
+        assertThat(nodes.commands().run("strays export orders")).isEmpty();
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> !records(logs(3)).contains("record-119"));
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void withoutTheFormerLeaderAnOperatorElectsTheBestLog() throws Exception {
+        writeRecords(0);
+        cutPower(RECORDS, 10, 15);
+        start(2, 3);
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        partition().isComparingLogs()
+                                && partition().comparison().reports().size() == 2);
+        assertThat(partition().comparison().formerLeadership().leader()).isEqualTo(1);
+
+        try (var admin = nodes.clients().admin()) {
+            admin.electLeaders(ElectionType.UNCLEAN, Set.of(ORDERS)).all().get();
+        }
+
+        assertThat(partition().leader()).isEqualTo(3);
+        awaitIsrOf(2);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(nodes.clients().readValues("orders", 0))
+                                .isEqualTo(values(0, 15)));
+    }
+}

@@ -1,0 +1,59 @@
+package io.moldau.metadata.decision;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
+import io.moldau.metadata.MetadataCommand.ComparisonCommand;
+import io.moldau.metadata.MetadataCommand.EndComparisons;
+import io.moldau.metadata.MetadataCommand.ReportLogs;
+import io.moldau.metadata.election.LogReport;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.NullMarked;
+
+/// Applies the commands of elections that compare logs.
+@NullMarked
+public final class ComparisonDecisions {
+    private ComparisonDecisions() {}
+
+    public static Decision decide(ComparisonCommand command, ClusterImage image) {
+        var rejection = FeatureDecisions.checkSupported(command, image);
+        if (rejection == null && command instanceof ReportLogs report) {
+            rejection = NodeDecisions.checkNodeEpoch(report.nodeId(), report.nodeEpoch(), image);
+        }
+        if (rejection != null) {
+            return new Decision(image, rejection);
+        }
+        var edit = new PartitionsEdit(image);
+        switch (command) {
+            case ReportLogs(int nodeId, _, long nowMs, var logs) -> {
+                for (var each : logs) {
+                    var report = new LogReport(nodeId, each.log(), each.former(), nowMs);
+                    change(each.partition(), image, edit, change -> change.withReport(report));
+                }
+            }
+            case EndComparisons(var partitions) ->
+                    partitions.forEach(each ->
+                            change(each, image, edit, PartitionChange::withoutAbsentReplicas));
+        }
+        return Decision.done(edit.build());
+    }
+
+    private static void change(
+            ComparedPartition compared,
+            ClusterImage image,
+            PartitionsEdit edit,
+            UnaryOperator<PartitionChange> change) {
+        var topic = image.topic(compared.id().topicId());
+        int index = compared.id().partition();
+        if (topic == null || !topic.hasPartition(index)) {
+            return;
+        }
+        var before = edit.get(topic, index);
+        if (before.isComparingLogs() && before.leaderEpoch() == compared.leaderEpoch()) {
+            edit.set(
+                    topic,
+                    index,
+                    change.apply(new PartitionChange(topic, index, before, edit.rules(topic)))
+                            .build());
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package io.moldau.metadata.decision;
+
+import io.moldau.metadata.election.BestLog;
+import io.moldau.metadata.election.FormerLeadership;
+import io.moldau.metadata.election.LogComparison;
+import io.moldau.metadata.election.LogReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// The part of a [PartitionChange] that concerns its [LogComparison], and decides when the replicas
+/// have given enough answers for an election.
+@NullMarked
+final class ComparisonEdit {
+    private final Set<Integer> members = new TreeSet<>();
+    private final Map<Integer, LogReport> reports = new TreeMap<>();
+    private boolean isRequested;
+    private boolean hasWaitEnded;
+
+    ComparisonEdit(@Nullable LogComparison before) {
+        if (before != null) {
+            members.addAll(before.members());
+            before.reports().forEach(report -> reports.put(report.nodeId(), report));
+            isRequested = before.isRequested();
+        }
+    }
+
+    Set<Integer> members() {
+        return members;
+    }
+
+    void request() {
+        isRequested = true;
+    }
+
+    boolean isRequested() {
+        return isRequested;
+    }
+
+    void endWait() {
+        hasWaitEnded = true;
+    }
+
+    /// A replica that was killed since its last report no longer knows the former leadership.
+    void add(LogReport report) {
+        reports.merge(
+                report.nodeId(),
+                report,
+                (last, next) ->
+                        last.log().equals(next.log())
+                                ? last
+                                : new LogReport(
+                                        next.nodeId(),
+                                        next.log(),
+                                        next.former() == null ? last.former() : next.former(),
+                                        next.timestampMs()));
+    }
+
+    void removeReport(int nodeId) {
+        reports.remove(nodeId);
+    }
+
+    void removeReports() {
+        reports.clear();
+    }
+
+    LogComparison build() {
+        return new LogComparison(List.copyOf(members), List.copyOf(reports.values()), isRequested);
+    }
+
+    /// Returns the time of the last report.
+    long timestampMs() {
+        return reports.values().stream().mapToLong(LogReport::timestampMs).max().orElse(0);
+    }
+
+    /// Returns the log to elect, or null if more answers are needed. None of its owners may be
+    /// eligible yet, because a node reports its logs before it is unfenced.
+    ///
+    /// @param elr its members are offline
+    /// @param isUnclean whether the operator accepts the loss of what only an absent replica has
+    @Nullable BestLog bestLog(
+            List<Integer> replicas,
+            List<Integer> elr,
+            List<Integer> lastLeader,
+            PartitionRules rules,
+            boolean isUnclean) {
+        var former = build().formerLeadership();
+        boolean hasAll =
+                replicas.stream()
+                        .allMatch(id ->
+                                reports.containsKey(id) || (isRequested && !rules.eligible(id)));
+        boolean isDue;
+        if (isUnclean && hasWaitEnded) {
+            isDue = true;
+        } else if (elr.stream().anyMatch(reports::containsKey)) {
+            isDue = false; // That replica is complete, and is elected when it is unfenced.
+        } else {
+            isDue =
+                    (isUnclean || members.stream().anyMatch(reports::containsKey))
+                            && (hasAll
+                                    || (hasWaitEnded
+                                            && mayOmitAbsentReplicas(
+                                                    former, elr, lastLeader, rules)));
+        }
+        var candidates =
+                reports.values().stream()
+                        .filter(report ->
+                                !(isUnclean && hasWaitEnded) || rules.eligible(report.nodeId()))
+                        .toList();
+        return isDue && !candidates.isEmpty()
+                ? BestLog.of(
+                        candidates,
+                        Stream.concat(members.stream(), elr.stream()).toList(),
+                        former == null ? List.of() : former.isr())
+                : null;
+    }
+
+    /// The leader from before the crash must have answered. An absent member of the ELR may be
+    /// intact, so one failure must not suffice to lose its records: as many members of the former
+    /// ISR as a commit needs, and at least two, must have answered as well.
+    private boolean mayOmitAbsentReplicas(
+            @Nullable FormerLeadership former,
+            List<Integer> elr,
+            List<Integer> lastLeader,
+            PartitionRules rules) {
+        if (former == null) {
+            return elr.isEmpty() && lastLeader.stream().anyMatch(reports::containsKey);
+        }
+        long answers = former.isr().stream().filter(reports::containsKey).count();
+        return reports.containsKey(former.leader())
+                && (elr.isEmpty() || answers >= Math.max(2, rules.minIsr()));
+    }
+}

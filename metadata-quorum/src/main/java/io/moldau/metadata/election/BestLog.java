@@ -1,0 +1,64 @@
+package io.moldau.metadata.election;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// The best of the logs that the replicas of a partition have reported.
+///
+/// A member's log is a prefix of the committed records and an uncommitted tail, so the latest of
+/// these logs has every committed record that any of them has. Another replica may end with the
+/// tail of a deposed leader, even in a later epoch. It wins only if it contains that log.
+///
+/// @param owners the replicas that have this log
+/// @param firstUncertainOffset the offset below which the log has all committed records
+/// @param deletedUpTo the offset below which a replica has deleted the records of this log
+@NullMarked
+public record BestLog(List<Integer> owners, long firstUncertainOffset, long deletedUpTo) {
+    /// @param candidates must not be empty
+    /// @param members see [LogComparison#members()]
+    /// @param formerIsr the replicas that may have had all committed records too
+    public static BestLog of(
+            List<LogReport> candidates, List<Integer> members, List<Integer> formerIsr) {
+        var ofMembers = improve(null, candidates, members::contains);
+        var ofFormerIsr = improve(ofMembers, candidates, formerIsr::contains);
+        var best = Objects.requireNonNull(improve(ofFormerIsr, candidates, _ -> true));
+        var owners = new ArrayList<Integer>();
+        long certain = ofMembers == null ? 0 : ofMembers.endOffset();
+        long deletedUpTo = 0;
+        for (var candidate : candidates) {
+            var log = candidate.log();
+            if (log.contains(best) && best.contains(log)) {
+                owners.add(candidate.nodeId());
+            }
+            if (members.contains(candidate.nodeId())
+                    || log.equals(best)
+                    || (!log.isEmpty() && best.contains(log))) {
+                certain = Math.max(certain, log.highWatermark());
+                deletedUpTo = Math.max(deletedUpTo, log.deletedUpTo());
+            }
+        }
+        return new BestLog(
+                List.copyOf(owners),
+                Math.min(certain, best.endOffset()),
+                Math.min(deletedUpTo, best.endOffset()));
+    }
+
+    /// Returns the latest of the selected logs that contain `base`, or `base` if none is later.
+    private static @Nullable LogRange improve(
+            @Nullable LogRange base, List<LogReport> candidates, IntPredicate isSelected) {
+        var best = base;
+        for (var candidate : candidates) {
+            var log = candidate.log();
+            if (isSelected.test(candidate.nodeId())
+                    && (base == null || log.contains(base))
+                    && (best == null || log.isLaterThan(best))) {
+                best = log;
+            }
+        }
+        return best;
+    }
+}

@@ -1,0 +1,45 @@
+package io.moldau.metadata.election;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// The candidates of a partition that have left the ISR or the ELR with a possible loss. While the
+/// partition has no leader, its replicas report their logs here.
+///
+/// @param members the replicas that had all committed records before they may have lost the end of
+///   their logs. Nothing has been committed since
+/// @param reports the answers in the current leader epoch, sorted by node ID
+/// @param isRequested whether an operator has requested an unclean election
+@NullMarked
+public record LogComparison(List<Integer> members, List<LogReport> reports, boolean isRequested) {
+    public @Nullable LogReport reportOf(int nodeId) {
+        for (var report : reports) {
+            if (report.nodeId() == nodeId) {
+                return report;
+            }
+        }
+        return null;
+    }
+
+    public boolean hasAnswered(int nodeId) {
+        return reportOf(nodeId) != null;
+    }
+
+    /// Returns the latest leadership that a replica knew before its crash. Returns null unless a
+    /// member knows one, because the others may have crashed long before the last commit.
+    public @Nullable FormerLeadership formerLeadership() {
+        FormerLeadership latest = null;
+        boolean isKnownToMember = false;
+        for (var report : reports) {
+            var former = report.former();
+            if (former != null) {
+                isKnownToMember |= members.contains(report.nodeId());
+                if (latest == null || former.partitionEpoch() > latest.partitionEpoch()) {
+                    latest = former;
+                }
+            }
+        }
+        return isKnownToMember ? latest : null;
+    }
+}

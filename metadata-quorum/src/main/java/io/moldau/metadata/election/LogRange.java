@@ -1,0 +1,49 @@
+package io.moldau.metadata.election;
+
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/// The offsets and leader epochs of a replica's log.
+///
+/// @param deletedUpTo the offset below which the records are deleted from the partition
+/// @param highWatermark the last one that the replica has stored
+/// @param epochs the last [#EPOCHS_MAX] epochs that have records, the oldest first
+@NullMarked
+public record LogRange(long deletedUpTo, long highWatermark, long endOffset, List<Epoch> epochs) {
+    public static final int EPOCHS_MAX = 16;
+
+    /// @param firstOffset the first offset of the epoch that the log still has
+    public record Epoch(int epoch, long firstOffset) {}
+
+    boolean isEmpty() {
+        return epochs.isEmpty();
+    }
+
+    /// Returns the epoch of the last record. The log must not be empty.
+    private int lastEpoch() {
+        return epochs.getLast().epoch();
+    }
+
+    /// Returns true if this log has all records of `other`, or has deleted them. Two logs that have
+    /// the same epoch at an offset are equal up to it (KIP-101).
+    boolean contains(LogRange other) {
+        if (endOffset < other.endOffset || (isEmpty() && !other.isEmpty())) {
+            return false;
+        }
+        if (other.isEmpty()) {
+            return true;
+        }
+        for (var each : epochs.reversed()) {
+            if (each.firstOffset() < other.endOffset) {
+                return each.epoch() == other.lastEpoch();
+            }
+        }
+        return epochs.getFirst().epoch() >= other.lastEpoch();
+    }
+
+    /// Returns true if the last record of this log was written after that of `other`.
+    boolean isLaterThan(LogRange other) {
+        boolean differInEpoch = !isEmpty() && !other.isEmpty() && lastEpoch() != other.lastEpoch();
+        return differInEpoch ? lastEpoch() > other.lastEpoch() : endOffset > other.endOffset;
+    }
+}

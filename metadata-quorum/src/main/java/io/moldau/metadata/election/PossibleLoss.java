@@ -1,0 +1,31 @@
+package io.moldau.metadata.election;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// The result of a partition's last election that compared logs. No replica was known to have all
+/// committed records, so some may be missing.
+///
+/// @param firstOffset the first offset whose committed record may be missing
+/// @param leaderEpoch the epoch of the elected leader
+/// @param deletedUpTo the offset below which another replica had deleted the records, so that the
+///   leader must delete them too
+@NullMarked
+public record PossibleLoss(long firstOffset, int leaderEpoch, long deletedUpTo, long timestampMs) {
+    /// How long the loss is listed as a problem of the cluster.
+    public static final long WARNING_MS = 7 * 86_400_000L;
+
+    /// @param earlier the result of the previous such election, which the new one must not hide
+    public static PossibleLoss of(
+            BestLog best, int leaderEpoch, long timestampMs, @Nullable PossibleLoss earlier) {
+        long firstOffset = best.firstUncertainOffset();
+        if (earlier != null && earlier.isRecent(timestampMs)) {
+            firstOffset = Math.min(firstOffset, earlier.firstOffset);
+        }
+        return new PossibleLoss(firstOffset, leaderEpoch, best.deletedUpTo(), timestampMs);
+    }
+
+    public boolean isRecent(long nowMs) {
+        return nowMs - timestampMs < WARNING_MS;
+    }
+}

@@ -1,0 +1,145 @@
+package io.moldau.quorum.controller;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
+import io.moldau.metadata.MetadataCommand.EndComparisons;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.ComparisonDecisions;
+import io.moldau.metadata.decision.PartitionRules;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Ends the wait of elections that compare logs for the replicas that have not answered, and logs
+/// the results of such elections.
+///
+/// The wait begins again with each answer for the partition, and with each answer of an awaited
+/// node for another partition: a node with thousands of logs needs time to recover them.
+@NullMarked
+final class ComparisonTimer {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ComparisonTimer.class);
+
+    /// The longest wait of an unclean election.
+    private static final long UNCLEAN_WAIT_MS_MAX = 5_000;
+
+    private static final int PARTITIONS_PER_COMMAND = 10_000;
+
+    private record Wait(PartitionImage partition, long sinceMs, long durationMs) {}
+
+    private final long waitMs;
+    private final ControllerRequestTracker requests;
+    private final Map<PartitionId, Wait> waits = new LinkedHashMap<>();
+    private final Map<Integer, Long> lastAnswerMs = new HashMap<>();
+    private ClusterImage lastImage = ClusterImage.empty();
+
+    ComparisonTimer(ControllerSettings settings, ControllerRequestTracker requests) {
+        this.waitMs = settings.recoveryTimeoutMs();
+        this.requests = requests;
+    }
+
+    void tick(ClusterImage image, long nowMs, List<ControllerEffect> effects) {
+        for (var change : image.topicChangesSince(lastImage)) {
+            var topic = change.after();
+            for (int i = 0; topic != null && i < topic.partitions().size(); i++) {
+                var partition = topic.partitions().get(i);
+                if (partition.comparison() != null || partition.possibleLoss() != null) {
+                    onChanged(topic, i, image, nowMs);
+                }
+            }
+        }
+        lastImage = image;
+        waits.entrySet()
+                .removeIf(each ->
+                        !each.getValue().partition().equals(image.partition(each.getKey())));
+        var due =
+                waits.keySet().stream()
+                        .filter(id -> isDue(id, nowMs))
+                        .limit(PARTITIONS_PER_COMMAND)
+                        .toList();
+        if (!due.isEmpty()) {
+            endWaits(due, image, nowMs, effects);
+        }
+    }
+
+    private void onChanged(TopicImage topic, int index, ClusterImage image, long nowMs) {
+        var id = new PartitionId(topic.id(), index);
+        var before = lastImage.partition(id);
+        var after = topic.partitions().get(index);
+        var loss = after.possibleLoss();
+        if (before != null && loss != null && !loss.equals(before.possibleLoss())) {
+            LOGGER.atWarn()
+                    .addKeyValue("partition", new TopicPartition(topic.name(), index))
+                    .addKeyValue("leader", after.leader())
+                    .addKeyValue("offset", loss.firstOffset())
+                    .log(
+                            "elected the replica with the best log; acknowledged records from this offset on may be lost");
+        }
+        var comparison = after.comparison();
+        if (comparison == null
+                || !after.isComparingLogs()
+                || comparison.reports().isEmpty()
+                || after.equals(before)) {
+            return;
+        }
+        var known = before == null ? null : before.comparison();
+        for (var report : comparison.reports()) {
+            if (known == null || !known.hasAnswered(report.nodeId())) {
+                lastAnswerMs.put(report.nodeId(), nowMs);
+            }
+        }
+        var last = waits.get(id);
+        boolean continues =
+                last != null
+                        && known != null
+                        && known.reports().size() >= comparison.reports().size();
+        boolean isUnclean =
+                comparison.isRequested()
+                        || PartitionRules.of(topic.name(), image).uncleanElections();
+        waits.put(
+                id,
+                new Wait(
+                        after,
+                        continues ? last.sinceMs() : nowMs,
+                        isUnclean ? Math.min(waitMs, UNCLEAN_WAIT_MS_MAX) : waitMs));
+    }
+
+    private boolean isDue(PartitionId id, long nowMs) {
+        var wait = waits.get(id);
+        long sinceMs = wait.sinceMs();
+        for (int nodeId : wait.partition().replicas()) {
+            if (!wait.partition().comparison().hasAnswered(nodeId)) {
+                sinceMs = Math.max(sinceMs, lastAnswerMs.getOrDefault(nodeId, sinceMs));
+            }
+        }
+        return nowMs - sinceMs >= wait.durationMs();
+    }
+
+    /// Submits only the partitions that would get a leader. The others are tried again after
+    /// another wait.
+    private void endWaits(
+            List<PartitionId> due, ClusterImage image, long nowMs, List<ControllerEffect> effects) {
+        var all =
+                due.stream()
+                        .map(id ->
+                                new ComparedPartition(id, waits.get(id).partition().leaderEpoch()))
+                        .toList();
+        var predicted = ComparisonDecisions.decide(new EndComparisons(all), image).image();
+        var electable =
+                all.stream()
+                        .filter(each -> !predicted.partition(each.id()).isComparingLogs())
+                        .toList();
+        if (electable.isEmpty()
+                || requests.submit(EndComparisons.class, new EndComparisons(electable), effects)) {
+            due.forEach(id ->
+                    waits.compute(
+                            id, (_, wait) -> new Wait(wait.partition(), nowMs, wait.durationMs())));
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.moldau.quorum.controller;
+
+import static io.moldau.metadata.Images.after;
+import static io.moldau.metadata.PartitionImage.NO_LEADER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.Images;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.ElectLeaders;
+import io.moldau.metadata.MetadataCommand.ElectionType;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.election.FormerLeadership;
+import io.moldau.metadata.election.LogRange;
+import io.moldau.metadata.election.PossibleLoss;
+import io.moldau.metadata.machine.MetadataState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Elections that compare logs, with the controller's timer. Node 1 leads `t` on three nodes.
+class LogComparisonTest extends ControllerFixture {
+    private static final long WAIT_MS = SETTINGS.recoveryTimeoutMs();
+    private static final FormerLeadership BEFORE_CUT = new FormerLeadership(0, 1, List.of(1, 2, 3));
+
+    private final Map<Integer, Long> sessions = new TreeMap<>();
+
+    private void create(Map<String, String> configs) {
+        var cluster = after(new RaiseFeatureLevel("", FeatureLevel.NEWEST), Images.cluster(4));
+        core = new ControllerCore(4, SETTINGS);
+        elected(
+                after(
+                        new CreateTopic(
+                                "t",
+                                Images.id(99),
+                                -1,
+                                (short) -1,
+                                List.of(List.of(1, 2, 3)),
+                                configs,
+                                0),
+                        cluster));
+        sessions.put(4, open(4));
+    }
+
+    private void create() {
+        create(Map.of("min.insync.replicas", "2"));
+    }
+
+    private PartitionImage partition() {
+        return image.partition("t", 0);
+    }
+
+    private void restart(int... nodes) {
+        for (int node : nodes) {
+            apply(Images.node(node, nowMs++, null, false));
+            sessions.put(node, open(node));
+            apply(Images.unfence(node, image));
+        }
+    }
+
+    private void fence(int node) {
+        sessions.remove(node);
+        apply(Images.fence(node, image));
+    }
+
+    private void report(int node, long endOffset, FormerLeadership former) {
+        var log = new LogRange(0, 0, endOffset, List.of(new LogRange.Epoch(0, 0)));
+        apply(Images.report(node, "t", log, former, image));
+    }
+
+    private int leaderAfter(long ms) {
+        advance(ms, sessions.values().stream().mapToLong(id -> id).toArray());
+        return partition().leader();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2, 3", "1, 3, 2", "2, 1, 3", "2, 3, 1", "3, 1, 2", "3, 2, 1"})
+    void theLongestLogWinsInAnyOrderOfReturn(int first, int second, int third) {
+        create();
+        restart(first, second, third);
+        report(third, 10, BEFORE_CUT);
+        report(second, 15, BEFORE_CUT);
+        assertThat(partition().leader()).isEqualTo(NO_LEADER);
+
+        report(first, 20, BEFORE_CUT);
+
+        assertThat(partition().isr()).containsExactly(first);
+        assertThat(partition().comparison()).isNull();
+        assertThat(partition().possibleLoss())
+                .isEqualTo(new PossibleLoss(15, partition().leaderEpoch(), 0, 1_000));
+    }
+
+    @Test
+    void theFormerLeaderAndAFollowerGoOnAfterTheWait() {
+        create();
+        restart(1, 3);
+        fence(2);
+        report(1, 10, BEFORE_CUT);
+        report(3, 20, BEFORE_CUT);
+
+        assertThat(leaderAfter(WAIT_MS - 200)).isEqualTo(NO_LEADER);
+        assertThat(leaderAfter(500)).isEqualTo(3);
+    }
+
+    @Test
+    void withoutTheFormerLeaderOnlyAnOperatorElects() {
+        create();
+        fence(1);
+        restart(2, 3);
+        report(2, 10, BEFORE_CUT);
+        report(3, 20, BEFORE_CUT);
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+        assertThat(committed).noneMatch(MetadataCommand.EndComparisons.class::isInstance);
+
+        apply(new ElectLeaders(ElectionType.UNCLEAN, null));
+
+        assertThat(partition().leader()).isEqualTo(3);
+    }
+
+    /// Node 2 is only unreachable, and has every acknowledged record.
+    @Test
+    void oneCrashDoesNotSufficeToPassOverAnEligibleReplica() {
+        create();
+        fence(3);
+        fence(2);
+        restart(1, 3);
+        report(1, 10, new FormerLeadership(1, 1, List.of(1, 2)));
+        report(3, 5, BEFORE_CUT);
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+
+        apply(Images.unfence(2, image));
+
+        assertThat(partition().leader()).isEqualTo(2);
+        assertThat(partition().possibleLoss()).isNull();
+    }
+
+    @Test
+    void uncleanElectionsTakeTheBestAnswerWithinFiveSeconds() {
+        create(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
+        restart(2, 3);
+        fence(1);
+        report(2, 10, null);
+        report(3, 20, null);
+
+        assertThat(leaderAfter(4_800)).isEqualTo(NO_LEADER);
+        assertThat(leaderAfter(500)).isEqualTo(3);
+    }
+
+    @Test
+    void aReportEndsWithTheNextCrashOfItsNode() {
+        create();
+        restart(1, 2, 3);
+        report(1, 20, BEFORE_CUT);
+        restart(1);
+        report(2, 10, BEFORE_CUT);
+        report(3, 15, BEFORE_CUT);
+        assertThat(partition().leader()).isEqualTo(NO_LEADER);
+
+        report(1, 5, null);
+
+        assertThat(partition().leader()).isEqualTo(3);
+    }
+
+    @Test
+    void theBestReplicaIsAwaitedOnceItHasAnswered() {
+        create();
+        restart(1, 2, 3);
+        report(2, 20, BEFORE_CUT);
+        fence(2);
+        report(1, 10, BEFORE_CUT);
+        report(3, 10, BEFORE_CUT);
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+
+        apply(Images.unfence(2, image));
+
+        assertThat(partition().leader()).isEqualTo(2);
+    }
+
+    @Test
+    void aLastLeaderWithoutItsLogWaitsForTheNextReplica() {
+        create(Map.of("min.insync.replicas", "1"));
+        fence(2);
+        fence(3);
+        restart(1);
+        apply(
+                new MetadataCommand.LeaveIsr(
+                        1,
+                        Images.epoch(1, image),
+                        Images.id(99),
+                        0,
+                        partition().leaderEpoch(),
+                        true,
+                        true));
+        apply(Images.report(1, "t", new LogRange(0, 0, 0, List.of()), null, image));
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+
+        restart(2);
+        report(2, 10, null);
+
+        assertThat(leaderAfter(WAIT_MS + 300)).isEqualTo(2);
+    }
+
+    @Test
+    void aSnapshotKeepsTheReportsAndTheLoss() throws IOException {
+        create();
+        restart(1, 2, 3);
+        image = Images.afterReports("t", image, 1, 2, 3);
+        restart(partition().leader());
+        report(2, 10, BEFORE_CUT);
+        assertThat(partition().comparison().reports()).hasSize(1);
+        var state = new MetadataState();
+        state.restoreImage(image);
+        var snapshot = new ByteArrayOutputStream();
+
+        SnapshotCodec.write(state, snapshot);
+
+        var restored = new MetadataState();
+        SnapshotCodec.read(restored, new ByteArrayInputStream(snapshot.toByteArray()));
+        assertThat(restored.image().partition("t", 0)).isEqualTo(partition());
+    }
+}
