@@ -115,7 +115,13 @@ public enum FeatureLevel {
     ROLE_EPOCHS(15),
 
     /// A partition without an in-sync or eligible replica elects the one with the best log.
-    LOG_COMPARISONS(16);
+    LOG_COMPARISONS(16),
+
+    /// A partition records the removal of each replica, without which a node does not delete it.
+    REPLICA_REMOVALS(16),
+
+    /// No change of a partition's leader or ISR changes its [ForeignEpochs].
+    LASTING_FOREIGN_EPOCHS(16);
 
     /// The highest level that this build supports. It also supports all lower levels.
     public static final int NEWEST = 16;

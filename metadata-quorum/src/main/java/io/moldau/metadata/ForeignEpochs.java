@@ -34,6 +34,15 @@ public final class ForeignEpochs {
         return partition.withEpochs(Math.multiplyExact(range, RANGE), partitionEpoch);
     }
 
+    /// Returns the leader epoch, at least `leaderEpoch`, with which the same batches are foreign in
+    /// the next partition epoch. If that begins a range, so must the leader epoch.
+    public static int leaderEpochContinuing(PartitionImage previous, int leaderEpoch) {
+        int end = end(previous);
+        return end == 0
+                ? leaderEpoch
+                : Math.max(leaderEpoch, (previous.partitionEpoch() + 1) / RANGE * RANGE + end);
+    }
+
     /// Returns the partition epoch with which a partition in `leaderEpoch` continues `previous`, so
     /// that the same batches are foreign.
     public static int partitionEpochContinuing(PartitionImage previous, int leaderEpoch) {

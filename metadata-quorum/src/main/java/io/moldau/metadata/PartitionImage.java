@@ -4,6 +4,7 @@ import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.PossibleLoss;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The replicas, leader and ISR of a partition.
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /// @param comparison null unless the ISR is below `min.insync.replicas` and a replica has left it
 ///   with a possible loss, or an unclean election is in progress
 /// @param possibleLoss null unless a leader was once elected by a comparison of logs
+/// @param removals for each former replica, the leader epoch in which it was removed; see
+///   [FeatureLevel#REPLICA_REMOVALS]
 public record PartitionImage(
         int leader,
         int leaderEpoch,
@@ -34,10 +37,11 @@ public record PartitionImage(
         List<Integer> addingReplicas,
         List<Integer> removingReplicas,
         @Nullable LogComparison comparison,
-        @Nullable PossibleLoss possibleLoss) {
+        @Nullable PossibleLoss possibleLoss,
+        Map<Integer, Integer> removals) {
     public static final int NO_LEADER = -1;
 
-    /// Creates a partition whose logs have never been compared.
+    /// Creates a partition whose logs were never compared, and that has no former replicas.
     public PartitionImage(
             int leader,
             int leaderEpoch,
@@ -59,7 +63,8 @@ public record PartitionImage(
                 addingReplicas,
                 removingReplicas,
                 null,
-                null);
+                null,
+                Map.of());
     }
 
     /// Creates a partition that is not being reassigned.
@@ -100,7 +105,13 @@ public record PartitionImage(
                 addingReplicas,
                 removingReplicas,
                 comparison,
-                possibleLoss);
+                possibleLoss,
+                removals);
+    }
+
+    /// Returns true if the node's replica was removed after the given leader epoch.
+    public boolean wasRemovedAfter(int nodeId, int epoch) {
+        return removals.getOrDefault(nodeId, Integer.MIN_VALUE) > epoch;
     }
 
     /// Returns true while the replicas must report their logs for an election.

@@ -36,4 +36,24 @@ class ForeignEpochsTest {
 
         assertThat(ForeignEpochs.end(300_012, partitionEpoch)).isEqualTo(100_000);
     }
+
+    @Test
+    void theSameBatchesAreForeignAfterAnyNumberOfChanges() {
+        var image =
+                Images.after(
+                        new MetadataCommand.RaiseFeatureLevel("", FeatureLevel.NEWEST),
+                        Images.cluster(2));
+        image = Images.after(Images.topic("t", 9, 1, 2), image);
+        var old =
+                image.partition("t", 0)
+                        .withEpochs(ForeignEpochs.RANGE + 7, ForeignEpochs.RANGE - 1);
+        image = new ImageEdit(image).put(new TopicImage(Images.id(9), "t", List.of(old))).build();
+
+        var next =
+                Images.after(Images.isr(Images.id(9), 0, image, old.leader()), image)
+                        .partition("t", 0);
+
+        assertThat(next.partitionEpoch()).isEqualTo(ForeignEpochs.RANGE);
+        assertThat(ForeignEpochs.end(next)).isEqualTo(ForeignEpochs.RANGE);
+    }
 }

@@ -279,4 +279,9 @@ public final class LogCleaning {
             cleanedUpTo = offset;
         }
     }
+
+    /// Returns true if this log, or one that it has copied, may have lost records to compaction.
+    public boolean hasRemovedRecords() {
+        return cleanedUpTo() > 0 || expiredUpTo() > 0;
+    }
 }

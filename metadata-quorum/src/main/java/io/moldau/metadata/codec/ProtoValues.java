@@ -17,6 +17,7 @@ import io.moldau.proto.metadata.GroupOffsets;
 import io.moldau.proto.metadata.KeyValue;
 import io.moldau.proto.metadata.Partition;
 import io.moldau.proto.metadata.Producer;
+import io.moldau.proto.metadata.ReplicaRemoval;
 import io.moldau.proto.metadata.Replicas;
 import io.moldau.proto.metadata.Topic;
 import io.moldau.proto.metadata.TopicIdPartitions;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -136,6 +138,11 @@ public final class ProtoValues {
                         .addAllLastKnownElr(partition.lastKnownElr())
                         .addAllAddingReplicas(partition.addingReplicas())
                         .addAllRemovingReplicas(partition.removingReplicas());
+        if (!partition.removals().isEmpty()) {
+            new TreeMap<>(partition.removals())
+                    .forEach((id, epoch) ->
+                            proto.addRemovalsBuilder().setNodeId(id).setLeaderEpoch(epoch));
+        }
         if (partition.comparison() != null) {
             proto.setComparison(ComparisonCodec.encode(partition.comparison()));
         }
@@ -160,7 +167,14 @@ public final class ProtoValues {
                 List.copyOf(proto.getAddingReplicasList()),
                 List.copyOf(proto.getRemovingReplicasList()),
                 proto.hasComparison() ? ComparisonCodec.decode(proto.getComparison()) : null,
-                proto.hasPossibleLoss() ? ComparisonCodec.decode(proto.getPossibleLoss()) : null);
+                proto.hasPossibleLoss() ? ComparisonCodec.decode(proto.getPossibleLoss()) : null,
+                proto.getRemovalsCount() == 0
+                        ? Map.of()
+                        : proto.getRemovalsList().stream()
+                                .collect(
+                                        Collectors.toUnmodifiableMap(
+                                                ReplicaRemoval::getNodeId,
+                                                ReplicaRemoval::getLeaderEpoch)));
     }
 
     static Topic toProto(TopicImage topic) {

@@ -253,6 +253,9 @@ public final class ClusterRecovery {
                 partition.replicas().stream().filter(candidates::contains).toList(),
                 candidates.stream().limit(1).toList(),
                 partition.addingReplicas(),
-                partition.removingReplicas());
+                partition.removingReplicas(),
+                null,
+                partition.possibleLoss(),
+                partition.removals());
     }
 }

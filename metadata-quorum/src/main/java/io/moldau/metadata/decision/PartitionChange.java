@@ -3,6 +3,8 @@ package io.moldau.metadata.decision;
 import static io.moldau.env.Invariant.check;
 import static io.moldau.metadata.PartitionImage.NO_LEADER;
 
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.ForeignEpochs;
 import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
@@ -15,8 +17,10 @@ import io.moldau.metadata.placement.LeaderChoice;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -84,7 +88,7 @@ public final class PartitionChange {
 
     /// The state of an internal topic is in the quorum, so its partitions do not wait for answers.
     private boolean comparesLogs() {
-        return rules.comparesLogs() && !isInternal && replicas.size() > 1;
+        return rules.supports(FeatureLevel.LOG_COMPARISONS) && !isInternal && replicas.size() > 1;
     }
 
     PartitionChange withReport(LogReport report) {
@@ -236,9 +240,13 @@ public final class PartitionChange {
         boolean replicaRemoved = !replicas.containsAll(before.replicas());
         boolean isNewLeaderEpoch =
                 newLeader != before.leader() || bumpLeaderEpoch || replicaRemoved;
+        int leaderEpoch = before.leaderEpoch() + (isNewLeaderEpoch ? 1 : 0);
+        if (rules.supports(FeatureLevel.LASTING_FOREIGN_EPOCHS)) {
+            leaderEpoch = ForeignEpochs.leaderEpochContinuing(before, leaderEpoch);
+        }
         return new PartitionImage(
                 newLeader,
-                before.leaderEpoch() + (isNewLeaderEpoch ? 1 : 0),
+                leaderEpoch,
                 before.partitionEpoch() + 1,
                 replicas,
                 isr.equals(replicas) ? replicas : List.copyOf(isr),
@@ -247,7 +255,18 @@ public final class PartitionChange {
                 List.copyOf(adding),
                 List.copyOf(removing),
                 newComparison,
-                possibleLoss);
+                possibleLoss,
+                removalsIn(leaderEpoch));
+    }
+
+    private Map<Integer, Integer> removalsIn(int leaderEpoch) {
+        if (replicas.equals(before.replicas()) || !rules.supports(FeatureLevel.REPLICA_REMOVALS)) {
+            return before.removals();
+        }
+        var removals = new HashMap<>(before.removals());
+        before.replicas().forEach(id -> removals.put(id, leaderEpoch));
+        replicas.forEach(removals::remove);
+        return Map.copyOf(removals);
     }
 
     private @Nullable LogComparison buildComparison(int newLeader) {

@@ -18,14 +18,13 @@ import org.jspecify.annotations.Nullable;
 ///   smaller
 /// @param uncleanElections `unclean.leader.election.enable`
 /// @param countsAddingReplicas see [#countsAddingReplicas(ClusterImage)]
-/// @param comparesLogs see [FeatureLevel#LOG_COMPARISONS]
 public record PartitionRules(
         Map<Integer, NodeImage> nodes,
         ImportImage kafkaImport,
         int minIsr,
         boolean uncleanElections,
         boolean countsAddingReplicas,
-        boolean comparesLogs) {
+        int featureLevel) {
     private static final ConfigResource CLUSTER_DEFAULTS =
             new ConfigResource(ConfigResource.Type.BROKER, "");
 
@@ -40,7 +39,7 @@ public record PartitionRules(
                 parseMinIsr(minIsr),
                 Boolean.parseBoolean(unclean),
                 countsAddingReplicas(image),
-                image.supports(FeatureLevel.LOG_COMPARISONS));
+                image.featureLevel());
     }
 
     /// Returns true if the replicas that a reassignment is adding count toward the number of
@@ -86,6 +85,10 @@ public record PartitionRules(
     private static boolean differ(
             String name, Map<String, String> before, Map<String, String> after) {
         return !Objects.equals(before.get(name), after.get(name));
+    }
+
+    boolean supports(FeatureLevel feature) {
+        return feature.isIn(featureLevel);
     }
 
     /// Returns true if the node may become a leader or join an ISR.

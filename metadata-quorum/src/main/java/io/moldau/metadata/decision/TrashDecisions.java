@@ -283,6 +283,7 @@ public final class TrashDecisions {
                 before.addingReplicas(),
                 before.removingReplicas(),
                 null,
-                before.possibleLoss());
+                before.possibleLoss(),
+                before.removals());
     }
 }

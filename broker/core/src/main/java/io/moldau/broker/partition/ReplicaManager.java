@@ -230,7 +230,9 @@ public final class ReplicaManager {
             var existing = partitions.get(name);
             if (!isLocalReplica(assigned)) {
                 if (existing != null) {
-                    removePartition(name, LogRemovals.ofMoved(existing.leadership(), assigned));
+                    removePartition(
+                            name,
+                            LogRemovals.ofMoved(nodeId, existing.leadership(), assigned, source));
                 }
             } else if (existing == null) {
                 addPartition(name, topic.id(), viewOf(name, assigned, source));

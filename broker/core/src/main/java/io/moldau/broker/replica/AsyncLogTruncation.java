@@ -5,25 +5,27 @@ import java.util.concurrent.CompletableFuture;
 
 /// Truncates and syncs a replica's log on a thread of its directory, while the log is detached.
 final class AsyncLogTruncation {
+    static final long NO_COPY = -1;
+
     private AsyncLogTruncation() {}
 
     /// Must be called on the partition's shard thread.
     ///
     /// @param isFull whether to remove all records, and continue at `offset`
-    /// @param keepsCopy whether the removed records may have been acknowledged
+    /// @param firstKept the offset from which a copy of the records is kept, or [#NO_COPY]
     /// @param onTruncated runs before any other use of the log, unless the truncation fails
     static void start(
             ReplicaLogHandle handle,
             long offset,
             boolean isFull,
-            boolean keepsCopy,
+            long firstKept,
             Runnable onTruncated) {
         var context = handle.context();
         var log = handle.detach(handle.directory());
         Runnable truncation =
                 () -> {
-                    if (keepsCopy) {
-                        handle.logProvider().keepTruncated(context.name(), log, offset);
+                    if (firstKept != NO_COPY) {
+                        handle.logProvider().keepTruncated(context.name(), log, firstKept);
                     }
                     if (isFull) {
                         log.truncateFullyAndStartAt(offset);

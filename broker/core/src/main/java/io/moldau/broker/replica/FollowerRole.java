@@ -44,6 +44,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private final ReplicaListener listener;
     private final int leaderId;
     private final FollowerReplica stateMachine;
+    private final TieredDiscard tieredDiscard;
     private final List<ByteBuffer> producerStateParts =
             new ArrayList<>(); // For the current handle.
     private @Nullable LeaderStream stream;
@@ -72,6 +73,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         this.owner = owner;
         this.listener = listener;
         this.leaderId = image.leader();
+        this.tieredDiscard = new TieredDiscard(context, logHandle, owner, listener);
         highWatermark.storeInLog();
         var peers = context.peers();
         this.stateMachine =
@@ -149,6 +151,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             run(new FollowerEvent.Accepting(session));
             return;
         }
+        if (restartsLog(update) && !tieredDiscard.mayProceed()) {
+            reopenSoon();
+            return;
+        }
         switch (update.getResultCase()) {
             case ACCEPTED -> {
                 expectedOffset = update.getAccepted().getFromOffset();
@@ -186,6 +192,12 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         update.getLogEndOffset(),
                         update.getExpiredUpTo(),
                         records));
+    }
+
+    private boolean restartsLog(Update update) {
+        return update.hasAccepted()
+                ? update.getAccepted().getFromOffset() > logHandle.log().logEndOffset()
+                : update.hasDiverged() && update.getDiverged().getEpoch() < 0;
     }
 
     private void installProducerState(Accepted accepted) {
@@ -303,9 +315,9 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     }
 
     /// Nothing is acknowledged or appended before the truncation is durable.
-    private void truncate(long offset, boolean isFull, boolean keepsCopy) {
+    private void truncate(long offset, boolean isFull, long firstKept) {
         AsyncLogTruncation.start(
-                logHandle, offset, isFull, keepsCopy, () -> perform(afterTruncation));
+                logHandle, offset, isFull, firstKept, () -> perform(afterTruncation));
         suspend();
     }
 
@@ -338,10 +350,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         .addKeyValue("offset", offset)
                         .addKeyValue("logEndOffset", logHandle.log().logEndOffset())
                         .log("truncating log to match the leader");
-                truncate(offset, false, mayHaveAcknowledgedFrom(offset));
+                truncate(offset, false, firstKept(offset));
             }
             case FollowerEffect.TruncateFullyAndStartAt(var offset) ->
-                    truncate(offset, true, mayHaveAcknowledgedFrom(offset));
+                    truncate(offset, true, tieredDiscard.isConfirmed() ? firstKept(offset) : 0);
             case FollowerEffect.CopyAgainFrom(var offset) -> copyAgainFrom(offset);
             case FollowerEffect.ResumeCopyAt(var offset) -> {
                 LOGGER.atInfo()
@@ -349,7 +361,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         .addKeyValue("offset", offset)
                         .addKeyValue("logEndOffset", logHandle.log().logEndOffset())
                         .log("resuming the copy of a compacted log before its open transactions");
-                truncate(offset, false, false);
+                truncate(offset, false, AsyncLogTruncation.NO_COPY);
             }
             case FollowerEffect.ExpiredUpTo(var offset) ->
                     logHandle.log().cleaning().storeExpiredUpTo(offset);
@@ -388,11 +400,15 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                 .log(
                         "copying the log again: the leader has removed tombstones or transaction markers"
                                 + " that this replica lacks");
-        truncate(offset, true, false);
+        truncate(offset, true, AsyncLogTruncation.NO_COPY);
     }
 
     private boolean hasCommittedFrom(long offset) {
         return highWatermark.offset() > Math.max(offset, logHandle.log().logStartOffset());
+    }
+
+    private long firstKept(long offset) {
+        return mayHaveAcknowledgedFrom(offset) ? offset : AsyncLogTruncation.NO_COPY;
     }
 
     /// After a crash, the stored high watermark is seconds old. So all records count that were
@@ -451,7 +467,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                                 .setLeaderEpoch(open.leaderEpoch())
                                 .setFetchOffset(open.fetchOffset())
                                 .setLastFetchedEpoch(open.lastFetchedEpoch())
-                                .setReadsProducerStateParts(true));
+                                .setReadsProducerStateParts(true)
+                                .setIsUncompacted(!logHandle.log().cleaning().hasRemovedRecords()));
     }
 
     private void append(ByteBuffer records) {

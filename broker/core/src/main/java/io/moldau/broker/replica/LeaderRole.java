@@ -164,6 +164,16 @@ final class LeaderRole implements ReplicaRole {
                         lastFetchedEpoch));
     }
 
+    /// See [Replica#mayHaveCompactedCopy].
+    boolean mayHaveCompactedFollower() {
+        return !owner.view().image().replicas().stream()
+                .allMatch(id ->
+                        id == context.nodeId()
+                                || followers.stream()
+                                        .anyMatch(each ->
+                                                each.nodeId() == id && each.isUncompacted()));
+    }
+
     void onAcknowledged(FollowerCursor follower, long logEndOffset) {
         run(
                 new LeaderEvent.Acknowledged(

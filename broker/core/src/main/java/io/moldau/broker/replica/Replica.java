@@ -120,6 +120,14 @@ public final class Replica {
         };
     }
 
+    /// Returns false only if no replica has lost records to compaction. Each compacts by itself, so
+    /// the leader knows that only from their answers. The log must be open.
+    public boolean mayHaveCompactedCopy() {
+        return logHandle.log().cleaning().hasRemovedRecords()
+                || (roleManager.currentRole() instanceof LeaderRole leader
+                        && leader.mayHaveCompactedFollower());
+    }
+
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed.
     public boolean isHighWatermarkCurrent() {

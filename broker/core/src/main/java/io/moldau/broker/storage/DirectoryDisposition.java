@@ -58,7 +58,13 @@ sealed interface DirectoryDisposition {
         if (isAssigned) {
             return new Keep();
         }
-        return wasAssigned && owner.hasPartition(index)
+        return wasAssigned
+                        && owner.hasPartition(index)
+                        && LogRemovals.mayDelete(
+                                nodeId,
+                                latestEpoch.getAsInt(),
+                                owner.partitions().get(index),
+                                image)
                 ? new Delete("its replica was moved to another node")
                 : new MarkAsStray("the metadata has no record of this replica on this node");
     }

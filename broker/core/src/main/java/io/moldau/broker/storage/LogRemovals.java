@@ -2,6 +2,7 @@ package io.moldau.broker.storage;
 
 import io.moldau.broker.replica.LogRemoval;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import org.apache.kafka.common.Uuid;
 
@@ -28,11 +29,21 @@ public final class LogRemovals {
 
     /// @param before has the replica
     /// @param after does not have the replica
-    public static LogRemoval ofMoved(PartitionImage before, PartitionImage after) {
+    /// @param image has `after`
+    public static LogRemoval ofMoved(
+            int nodeId, PartitionImage before, PartitionImage after, ClusterImage image) {
         return after.partitionEpoch() > before.partitionEpoch()
-                        && after.leaderEpoch() >= before.leaderEpoch()
+                        && mayDelete(nodeId, before.leaderEpoch(), after, image)
                 ? new LogRemoval.Delete()
                 : new LogRemoval.SetAside(
                         "the metadata was rolled back to before this node received the replica");
+    }
+
+    /// Returns true if the metadata accounts for the removal of a replica that has reached `epoch`.
+    /// Later elections can hide a rollback from a mere comparison of the leader epochs.
+    static boolean mayDelete(int nodeId, int epoch, PartitionImage current, ClusterImage image) {
+        return image.supports(FeatureLevel.REPLICA_REMOVALS)
+                ? current.wasRemovedAfter(nodeId, epoch)
+                : current.leaderEpoch() >= epoch;
     }
 }

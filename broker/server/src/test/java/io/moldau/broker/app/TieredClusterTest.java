@@ -2,10 +2,12 @@ package io.moldau.broker.app;
 
 import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.testing.Tier;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +19,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -126,5 +129,27 @@ class TieredClusterTest {
         } finally {
             nodes.start(2);
         }
+    }
+
+    @Test
+    void followerKeepsTheRecordsThatItsStoreLacksWhenItsLogRestarts() throws Exception {
+        clients.create("behind", List.of(1, 2));
+        clients.alter(ConfigResource.Type.TOPIC, "behind", "min.insync.replicas=1");
+        clients.produce("behind", 0, 5);
+        nodes.stop(2);
+        try (var current = TieredClients.of(nodes.node(1), nodes.node(3))) {
+            current.produce("behind", 5, 35);
+            current.awaitLocalStart("behind", 30);
+            for (var object :
+                    TieredClients.segments(directory.resolve("store"), nodes.node(1), "behind")) {
+                Files.delete(object);
+            }
+        } finally {
+            nodes.start(2);
+        }
+
+        await().atMost(TestNodes.TIMEOUT).until(() -> partition("behind").isr().size() == 2);
+
+        assertThat(nodes.commands().run("strays export behind")).hasSize(5);
     }
 }

@@ -29,9 +29,11 @@ final class FirstCommit {
     }
 
     /// Must be called when the first upload is due. May roll the local log.
-    void plan(Leadership leadership, PartitionLog local, ClusterImage image) {
+    ///
+    /// @param wasCompacted whether any replica may have been compacted
+    void plan(Leadership leadership, PartitionLog local, boolean wasCompacted, ClusterImage image) {
         var log = leadership.log();
-        boolean wasCompacted = local.cleaning().cleanedUpTo() > 0;
+
         if (!isPlanned
                 && log.getNextNumber() == 0
                 && image.supports(FeatureLevel.TIERED_REPAIRS)

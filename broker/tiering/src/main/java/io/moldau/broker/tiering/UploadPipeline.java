@@ -85,6 +85,7 @@ final class UploadPipeline {
         firstCommit.plan(
                 new Leadership(committed, leadership.epoch()),
                 local,
+                partition.replica().mayHaveCompactedCopy(),
                 context.commands().metadata().image());
         return true;
     }

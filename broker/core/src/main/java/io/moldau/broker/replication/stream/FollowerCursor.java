@@ -22,6 +22,7 @@ public final class FollowerCursor {
     private final LeaderPartition partition;
     private final int handle;
     private final boolean readsProducerStateParts;
+    private final boolean isUncompacted;
     private final long session;
     private @Nullable Iterator<ByteBuffer> producerStateParts;
     private @Nullable Consumer<Update.Builder> pendingResponse;
@@ -45,7 +46,13 @@ public final class FollowerCursor {
         this.partition = partition;
         this.handle = request.getHandle();
         this.readsProducerStateParts = request.getReadsProducerStateParts();
+        this.isUncompacted = request.getIsUncompacted();
         this.session = session;
+    }
+
+    /// Returns true if the follower has said that its log never lost records to compaction.
+    public boolean isUncompacted() {
+        return isUncompacted;
     }
 
     /// Returns the follower's node id.
