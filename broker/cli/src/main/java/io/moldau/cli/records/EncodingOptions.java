@@ -6,8 +6,10 @@ import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.file.InputRecord;
 import io.moldau.broker.records.registry.SchemaRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.schema.AvroBytes;
 import io.moldau.cli.common.CliException;
 import java.util.Properties;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,20 +41,49 @@ final class EncodingOptions {
     @Option(names = "--key-schema-id", paramLabel = "ID", description = "the same for keys")
     private Integer keySchemaId;
 
+    @Option(
+            names = "--avro-json",
+            description =
+                    "bytes and quoted decimals have a character for each byte, as in Avro's own JSON encoding (default: Base64 and numbers)")
+    private boolean isAvroJson;
+
+    private boolean hasNoticedBase64;
+
     /// See [FormatOptions#registry].
     @Nullable SchemaRegistry registry(Properties properties) {
         return formats.registry(properties);
     }
 
-    InputRecord.Encoders encoders(String topic, @Nullable SchemaRegistry registry) {
-        return new InputRecord.Encoders(
-                encoder(formats.of(RecordPart.KEY), registry, topic, keySchemaId, keySubject),
-                encoder(
-                        formats.of(RecordPart.VALUE),
-                        registry,
-                        topic,
-                        valueSchemaId,
-                        valueSubject));
+    /// @param notices receives a line if the input may have been misread
+    InputRecord.Encoders encoders(
+            String topic, @Nullable SchemaRegistry registry, Consumer<String> notices) {
+        var encoders =
+                new InputRecord.Encoders(
+                        encoder(
+                                formats.of(RecordPart.KEY),
+                                registry,
+                                topic,
+                                keySchemaId,
+                                keySubject),
+                        encoder(
+                                formats.of(RecordPart.VALUE),
+                                registry,
+                                topic,
+                                valueSchemaId,
+                                valueSubject));
+        var bytes =
+                new AvroBytes(
+                        isAvroJson,
+                        () -> {
+                            if (!hasNoticedBase64) {
+                                hasNoticedBase64 = true;
+                                notices.accept(
+                                        "Avro bytes are read as Base64. If the input has a character for each byte, as kafka-avro-console-consumer writes it, use --avro-json instead.");
+                            }
+                        });
+        encoders.key().setAvroBytes(bytes);
+        encoders.value().setAvroBytes(bytes);
+        return encoders;
     }
 
     private static Encoder encoder(

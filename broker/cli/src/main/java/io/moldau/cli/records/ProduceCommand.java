@@ -180,7 +180,7 @@ public final class ProduceCommand extends MoldauCommand {
                                 properties.getOrDefault(setting.name, setting.defaultValue),
                                 setting.type);
         try (var registry = encoding.registry(properties)) {
-            encoders = encoding.encoders(topic, registry);
+            encoders = encoding.encoders(topic, registry, this::printNotice);
             commonKey = key == null ? null : encoders.key().encodeText(key);
             commonHeaders = parsedHeaders();
             client.checkConnection(properties);

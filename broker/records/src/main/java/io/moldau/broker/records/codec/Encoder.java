@@ -2,6 +2,7 @@ package io.moldau.broker.records.codec;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.schema.AvroBytes;
 import io.moldau.broker.records.schema.PayloadCodec;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.CodecException;
@@ -29,6 +30,8 @@ public final class Encoder {
 
     /// By the name of the type, which may be null.
     private final Map<String, Target> targets = new HashMap<>();
+
+    private AvroBytes avroBytes = AvroBytes.BASE64;
 
     private Encoder(
             CodecOptions options, @Nullable TopicSchemas schemas, @Nullable Selected selected) {
@@ -66,6 +69,10 @@ public final class Encoder {
                 options,
                 schemas,
                 latest == null ? null : new Selected(latest.id(), latest.schema()));
+    }
+
+    public void setAvroBytes(AvroBytes encoding) {
+        avroBytes = encoding;
     }
 
     CodecOptions options() {
@@ -143,7 +150,7 @@ public final class Encoder {
             return encodeText(isJson ? Json.of(value) : value.toString());
         }
         var target = targets.computeIfAbsent(typeName, this::target);
-        var payload = target.type().encode(value);
+        var payload = target.type().encode(value, avroBytes);
         return target.id() == null
                 ? payload
                 : WireFormat.withId(target.id(), target.type().selector(), payload);

@@ -14,6 +14,7 @@ import io.moldau.broker.records.value.TimeValue;
 import io.moldau.broker.records.value.UntypedText;
 import io.moldau.broker.records.value.ValueBudget;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Converts one value into the objects that Avro's writer takes. It accepts what [AvroReader]
 /// returns, and also a union's value without its branch if only one branch fits.
 final class AvroDatums {
+    private final AvroBytes encoding;
     private final ValueBudget budget = new ValueBudget();
 
     /// Whether the value names a branch where only Avro's own JSON encoding does.
@@ -34,12 +36,19 @@ final class AvroDatums {
     /// The first field whose bytes were read from Base64.
     private @Nullable String base64Path;
 
+    AvroDatums(AvroBytes encoding) {
+        this.encoding = encoding;
+    }
+
     @Nullable Object convert(Schema schema, @Nullable Object value) {
         var datum = convert(schema, value, "", 0);
         if (isAvroJson && base64Path != null) {
             throw new FieldException(
                     base64Path,
-                    "The bytes are ambiguous: the value names the branch of a union with null, like Avro's own JSON encoding, in which bytes are not Base64. Write such unions without their branch, and bytes in Base64.");
+                    "The bytes are ambiguous: the value names the branch of a union with null, like Avro's own JSON encoding, in which bytes are not Base64. Write such unions without their branch, and bytes in Base64, or use moldau produce --avro-json.");
+        }
+        if (base64Path != null) {
+            encoding.onBase64().run();
         }
         return datum;
     }
@@ -165,6 +174,14 @@ final class AvroDatums {
     }
 
     private byte[] bytes(Schema schema, Object value, int size, String path) {
+        if (encoding.areCharacters() && value instanceof String text) {
+            if (!StandardCharsets.ISO_8859_1.newEncoder().canEncode(text)) {
+                throw new CodecException(
+                        "%s has a character above U+00FF, which stands for no byte."
+                                .formatted(quote(value)));
+            }
+            return text.getBytes(StandardCharsets.ISO_8859_1);
+        }
         var decimal = AvroLogicalTypes.decimal(schema);
         if (decimal != null) {
             return AvroLogicalTypes.toDecimalBytes(decimal, value, size);

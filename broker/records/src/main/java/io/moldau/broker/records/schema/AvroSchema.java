@@ -61,8 +61,13 @@ record AvroSchema(org.apache.avro.Schema schema) implements SingleTypeSchema {
 
     @Override
     public byte[] encode(@Nullable Object value) {
+        return encode(value, AvroBytes.BASE64);
+    }
+
+    @Override
+    public byte[] encode(@Nullable Object value, AvroBytes bytes) {
         try {
-            var datum = new AvroDatums().convert(schema, value);
+            var datum = new AvroDatums(bytes).convert(schema, value);
             if (isBytes()) {
                 return Bytes.toArray((ByteBuffer) datum);
             }

@@ -17,6 +17,10 @@ public interface PayloadCodec {
 
     byte[] encode(@Nullable Object value);
 
+    default byte[] encode(@Nullable Object value, AvroBytes bytes) {
+        return encode(value);
+    }
+
     /// Returns the bytes that [Schema#readType] consumes for this type.
     default byte[] selector() {
         return new byte[0];

@@ -233,6 +233,22 @@ class TypedRecordsTest {
     }
 
     @Test
+    void theUserSaysHowAvroBytesAreWritten() throws IOException {
+        registry.register(
+                "hashed-value", 29, record("Hashed", "{\"name\":\"hash\",\"type\":\"bytes\"}"));
+        create("hashed");
+        var input = file("{\"hash\":\"abcd\"}");
+
+        var asCharacters = moldau("produce hashed --value-format avro --avro-json -i %s", input);
+        var asBase64 = moldau("produce hashed --value-format avro -i %s", input);
+
+        assertThat(asCharacters.assertSuccess()).doesNotContain("Base64");
+        assertThat(asBase64.assertSuccess()).contains("read as Base64", "--avro-json");
+        assertThat(hexValues("hashed"))
+                .containsExactly("000000001d0861626364", "000000001d0669b71d");
+    }
+
+    @Test
     void avrosOwnJsonAndACompactDateAreNotMisread() throws IOException {
         registry.register("priced-value", 21, PRICED);
         create("priced");
