@@ -97,7 +97,10 @@ public final class RestoreCommand extends StartCommand {
                         source.topicConfigs(),
                         Objects.requireNonNullElse(brokers, 1),
                         new RestoreChoices(
-                                skippedTopics, source.skippedRanges(), source.expired()));
+                                skippedTopics,
+                                source.skippedRanges(),
+                                source.expired(),
+                                source.skipsTieredCheck));
         var target = RestoreTarget.inspect(config);
         if (target.stage() != RestoreStage.RESTORED) {
             checkOptions(config);

@@ -67,6 +67,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                         .addAllSkippedRanges(
                                 source.skippedRanges().stream().map(Object::toString).toList())
                         .setExpired(source.expired())
+                        .setSkipsTieredCheck(source.skipsTieredCheck)
                         .setDryRun(source.isDryRun);
         if (until != null) {
             request.setUntilMs(

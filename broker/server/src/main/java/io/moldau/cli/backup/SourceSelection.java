@@ -59,6 +59,12 @@ final class SourceSelection {
     private @Nullable Expired expired;
 
     @Option(
+            names = "--skip-tiered-check",
+            description =
+                    "do not read the tiered objects first; consumers then get an error for any that is corrupt")
+    boolean skipsTieredCheck;
+
+    @Option(
             names = "--dry-run",
             description = "only check the backup, and show what would be restored")
     boolean isDryRun;

@@ -211,6 +211,20 @@ class BackupDamageTest {
     }
 
     @Test
+    void corruptTieredObjectFailsARestoreUnlessTheCheckIsSkipped() throws Exception {
+        start(1);
+        var segments = createTiered("archive");
+        var restore = "backup restore --topic archive --as copy --backup " + create();
+        corrupt(segments.getFirst());
+
+        var checked = run(restore);
+
+        assertThat(checked.status()).isNotZero();
+        assertThat(checked.text()).contains("is corrupt", "--skip-range");
+        run(restore + " --skip-tiered-check").assertSuccess();
+    }
+
+    @Test
     void deletedRecordsLeaveTheStoreWithTheLastBackupThatHasThem() throws Exception {
         start(1);
         createLocal("orders", 1, 0);

@@ -176,7 +176,7 @@ public final class ContentPlanner {
                     span.objects().log().getGapsList().stream().anyMatch(Gaps::isWholePartition));
             var tier = inherits ? span.objects().servableTier() : null;
             if (tier != null) {
-                partition.setTier(tier);
+                partition.setTier(tier).setSkipsTieredCheck(request.choices().skipsTieredCheck());
             }
             if (span.isExtended()) {
                 partition.setEndOffset(span.endOffset());

@@ -34,9 +34,19 @@ final class LogRestore {
     /// @param untilMs see `Restore.until_ms`
     /// @param markerTimeMs the timestamp of the added markers
     record Options(
-            RestoredPartition plan, long untilMs, boolean endsTransactions, long markerTimeMs) {
+            RestoredPartition plan,
+            long untilMs,
+            boolean endsTransactions,
+            long markerTimeMs,
+            boolean isFirstReplica) {
         boolean downloadsTier() {
             return !plan.hasTier();
+        }
+
+        /// One replica reads the tiered records that stay in the store, so that a corrupt one fails
+        /// the restore.
+        boolean readsTier() {
+            return downloadsTier() || (isFirstReplica && !plan.getSkipsTieredCheck());
         }
     }
 
@@ -65,7 +75,7 @@ final class LogRestore {
 
     long sizeBytes() {
         return StoredBackup.sizeBytes(source)
-                + (options.downloadsTier() ? TieredLogs.sizeBytes(source.getTier()) : 0);
+                + (options.readsTier() ? TieredLogs.sizeBytes(source.getTier()) : 0);
     }
 
     /// Appends the next batches. Returns the bytes that it has downloaded, or -1 if none remain.
@@ -87,7 +97,7 @@ final class LogRestore {
 
     private LogObjects.@Nullable Part nextPart(PartitionLog log) throws IOException {
         if (extents == null) {
-            extents = new ArrayDeque<>(options.downloadsTier() ? objects.all() : objects.pieces());
+            extents = new ArrayDeque<>(options.readsTier() ? objects.all() : objects.pieces());
         }
         while (parts.isEmpty() && !extents.isEmpty() && !hasReachedTime) {
             skipUpTo(log, extents.getFirst().startOffset());

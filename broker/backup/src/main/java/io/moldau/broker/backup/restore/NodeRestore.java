@@ -169,7 +169,9 @@ final class NodeRestore {
                             topic.getPartitions(replica.partition()),
                             restore.getUntilMs(),
                             !topic.getLinkCopy(),
-                            manifest.getBegunMs());
+                            manifest.getBegunMs(),
+                            topic.getPartitions(replica.partition()).getReplicas(0)
+                                    == context.nodeId());
             var described =
                     options.plan().getOmitted()
                             ? LogBackup.getDefaultInstance()

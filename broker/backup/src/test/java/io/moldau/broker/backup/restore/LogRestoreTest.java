@@ -72,7 +72,7 @@ class LogRestoreTest {
                                 backup,
                                 plan.getSkippedList()),
                         new ChunkBuffers(BackupFixture.PIECE_BYTES),
-                        new LogRestore.Options(plan.build(), untilMs, true, CUT_MS));
+                        new LogRestore.Options(plan.build(), untilMs, true, CUT_MS, true));
         while (restore.step(staged.log()) >= 0) {
             assertThat(directory.trash().entries()).isEmpty();
         }

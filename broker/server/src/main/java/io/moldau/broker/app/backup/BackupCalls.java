@@ -267,7 +267,11 @@ public record BackupCalls(
                                 request.getUntilMs(),
                                 request.getReplicationFactor(),
                                 request.getConfigsMap(),
-                                new RestoreChoices(Set.of(), skipped, request.getExpired())))
+                                new RestoreChoices(
+                                        Set.of(),
+                                        skipped,
+                                        request.getExpired(),
+                                        request.getSkipsTieredCheck())))
                 .thenCompose(planned -> begin(planned, request.getDryRun()));
     }
 
