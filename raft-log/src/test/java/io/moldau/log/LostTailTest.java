@@ -13,7 +13,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,7 +64,7 @@ class LostTailTest {
             fixture.log.roll();
             fixture.append(2, 2);
 
-            fixture.directory().truncatedCopies().keep(fixture.log, 2);
+            fixture.directory().truncatedCopies().keep(fixture.log, 2, true);
             fixture.log.truncateTo(2);
 
             fixture.append(5, 1);
@@ -79,8 +78,7 @@ class LostTailTest {
                     .isEmpty();
             assertThat(offsets).containsExactly(2L, 3L, 4L, 5L, 6L, 7L, 8L, 9L);
             assertThat(copy.topicId()).isEqualTo(ORDERS_ID);
-            assertThat(List.of(copy.isDeletedBy(1), copy.isDeletedBy(2)))
-                    .containsExactly(false, true);
+            assertThat(copy.obsoleteFrom()).isEqualTo(2);
 
             fixture.directory().truncatedCopies().removeIf(_ -> true);
             assertThat(fixture.directory().strays()).isEmpty();
@@ -94,7 +92,7 @@ class LostTailTest {
             fixture.append(50, 2);
             disk.setFreeBytes(1_000);
 
-            fixture.directory().truncatedCopies().keep(fixture.log, 2);
+            fixture.directory().truncatedCopies().keep(fixture.log, 2, true);
             fixture.log.truncateTo(2);
 
             assertThat(fixture.log.logEndOffset()).isEqualTo(2);

@@ -79,6 +79,9 @@ final class ComparisonCodec {
                 io.moldau.proto.metadata.LogComparison.newBuilder()
                         .addAllMembers(comparison.members())
                         .setRequested(comparison.isRequested());
+        if (comparison.earlierFormer() != null) {
+            proto.setEarlierFormer(encode(comparison.earlierFormer()));
+        }
         for (var each : comparison.reports()) {
             var report =
                     proto.addReportsBuilder()
@@ -102,7 +105,10 @@ final class ComparisonCodec {
                                         each.hasFormer() ? decode(each.getFormer()) : null,
                                         each.getTimestampMs()));
         return new LogComparison(
-                List.copyOf(proto.getMembersList()), reports.toList(), proto.getRequested());
+                List.copyOf(proto.getMembersList()),
+                reports.toList(),
+                proto.getRequested(),
+                proto.hasEarlierFormer() ? decode(proto.getEarlierFormer()) : null);
     }
 
     private static io.moldau.proto.metadata.LogRange encode(LogRange log) {

@@ -10,6 +10,7 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.backup.Backups;
+import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.tier.TieredLogs;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -238,24 +239,39 @@ public final class ClusterRecovery {
     /// The best surviving replicas become the ELR, and the first of them that registers is elected.
     /// A partition without any keeps waiting for its own replicas.
     private PartitionImage withoutLeader(PartitionImage partition) {
+        var members = membersToCompare(partition);
         var candidates =
-                switch (copyOf(partition)) {
-                    case IN_SYNC -> surviving(upToDate(partition));
-                    case OUT_OF_SYNC -> surviving(partition.replicas());
-                    case NONE -> upToDate(partition);
-                };
+                !members.isEmpty()
+                        ? members
+                        : switch (copyOf(partition)) {
+                            case IN_SYNC -> surviving(upToDate(partition));
+                            case OUT_OF_SYNC -> surviving(partition.replicas());
+                            case NONE -> upToDate(partition);
+                        };
         return new PartitionImage(
                 PartitionImage.NO_LEADER,
                 Math.addExact(partition.leaderEpoch(), EPOCH_INCREMENT),
                 Math.addExact(partition.partitionEpoch(), EPOCH_INCREMENT),
                 partition.replicas(),
                 List.of(),
-                partition.replicas().stream().filter(candidates::contains).toList(),
+                members.isEmpty()
+                        ? partition.replicas().stream().filter(candidates::contains).toList()
+                        : List.of(),
                 candidates.stream().limit(1).toList(),
                 partition.addingReplicas(),
                 partition.removingReplicas(),
-                null,
+                members.isEmpty() ? null : LogComparison.of(members),
                 partition.possibleLoss(),
                 partition.removals());
+    }
+
+    /// Returns the survivors that may have lost records, if no complete replica survives.
+    private List<Integer> membersToCompare(PartitionImage partition) {
+        var comparison = partition.comparison();
+        return comparison != null
+                        && surviving(partition.isr()).isEmpty()
+                        && surviving(partition.elr()).isEmpty()
+                ? surviving(comparison.members())
+                : List.of();
     }
 }

@@ -21,12 +21,14 @@ final class ComparisonEdit {
     private final Map<Integer, LogReport> reports = new TreeMap<>();
     private boolean isRequested;
     private boolean hasWaitEnded;
+    private @Nullable FormerLeadership earlierFormer;
 
     ComparisonEdit(@Nullable LogComparison before) {
         if (before != null) {
             members.addAll(before.members());
             before.reports().forEach(report -> reports.put(report.nodeId(), report));
             isRequested = before.isRequested();
+            earlierFormer = before.earlierFormer();
         }
     }
 
@@ -62,15 +64,18 @@ final class ComparisonEdit {
     }
 
     void removeReport(int nodeId) {
+        earlierFormer = build().formerLeadership();
         reports.remove(nodeId);
     }
 
     void removeReports() {
+        earlierFormer = build().formerLeadership();
         reports.clear();
     }
 
     LogComparison build() {
-        return new LogComparison(List.copyOf(members), List.copyOf(reports.values()), isRequested);
+        return new LogComparison(
+                List.copyOf(members), List.copyOf(reports.values()), isRequested, earlierFormer);
     }
 
     /// Returns the time of the last report.
@@ -122,7 +127,7 @@ final class ComparisonEdit {
 
     /// The leader from before the crash must have answered. An absent member of the ELR may be
     /// intact, so one failure must not suffice to lose its records: as many members of the former
-    /// ISR as a commit needs, and at least two, must have answered as well.
+    /// ISR as a commit needs, and at least two, must have answered after a possible loss.
     private boolean mayOmitAbsentReplicas(
             @Nullable FormerLeadership former,
             List<Integer> elr,
@@ -131,8 +136,12 @@ final class ComparisonEdit {
         if (former == null) {
             return elr.isEmpty() && lastLeader.stream().anyMatch(reports::containsKey);
         }
-        long answers = former.isr().stream().filter(reports::containsKey).count();
+        long losses =
+                reports.values().stream()
+                        .filter(report ->
+                                report.former() != null && former.isr().contains(report.nodeId()))
+                        .count();
         return reports.containsKey(former.leader())
-                && (elr.isEmpty() || answers >= Math.max(2, rules.minIsr()));
+                && (elr.isEmpty() || losses >= Math.max(2, rules.minIsr()));
     }
 }

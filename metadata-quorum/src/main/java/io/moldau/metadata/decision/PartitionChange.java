@@ -281,7 +281,7 @@ public final class PartitionChange {
         comparison.members().removeAll(isr);
         return isr.size() >= effectiveMinIsr() || comparison.members().isEmpty()
                 ? null
-                : new LogComparison(List.copyOf(comparison.members()), List.of(), false);
+                : LogComparison.of(comparison.members());
     }
 
     private boolean isUnchanged() {

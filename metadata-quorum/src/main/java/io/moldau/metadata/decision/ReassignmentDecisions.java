@@ -171,12 +171,14 @@ public final class ReassignmentDecisions {
     }
 
     /// Returns true if it is safe to reduce the replicas to `remaining`. If the ISR is empty, the
-    /// ELR and the last known leader must remain, because no other replica has the acknowledged
-    /// records.
+    /// ELR, the last known leader and the members of a comparison must remain, because no other
+    /// replica has the acknowledged records.
     private static boolean canShrinkTo(PartitionImage before, List<Integer> remaining, int needed) {
         if (before.isr().isEmpty()) {
             return remaining.containsAll(before.elr())
-                    && remaining.containsAll(before.lastKnownElr());
+                    && remaining.containsAll(before.lastKnownElr())
+                    && (before.comparison() == null
+                            || remaining.containsAll(before.comparison().members()));
         }
         long remainingInSync = before.isr().stream().filter(remaining::contains).count();
         return remainingInSync >= needed || remainingInSync == before.isr().size();

@@ -1,5 +1,6 @@
 package io.moldau.metadata.election;
 
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -11,8 +12,18 @@ import org.jspecify.annotations.Nullable;
 ///   their logs. Nothing has been committed since
 /// @param reports the answers in the current leader epoch, sorted by node ID
 /// @param isRequested whether an operator has requested an unclean election
+/// @param earlierFormer the [#formerLeadership()] of reports that have ended. After a second crash,
+///   no disk has it any more
 @NullMarked
-public record LogComparison(List<Integer> members, List<LogReport> reports, boolean isRequested) {
+public record LogComparison(
+        List<Integer> members,
+        List<LogReport> reports,
+        boolean isRequested,
+        @Nullable FormerLeadership earlierFormer) {
+    public static LogComparison of(Collection<Integer> members) {
+        return new LogComparison(List.copyOf(members), List.of(), false, null);
+    }
+
     public @Nullable LogReport reportOf(int nodeId) {
         for (var report : reports) {
             if (report.nodeId() == nodeId) {
@@ -29,8 +40,8 @@ public record LogComparison(List<Integer> members, List<LogReport> reports, bool
     /// Returns the latest leadership that a replica knew before its crash. Returns null unless a
     /// member knows one, because the others may have crashed long before the last commit.
     public @Nullable FormerLeadership formerLeadership() {
-        FormerLeadership latest = null;
-        boolean isKnownToMember = false;
+        FormerLeadership latest = earlierFormer;
+        boolean isKnownToMember = latest != null;
         for (var report : reports) {
             var former = report.former();
             if (former != null) {

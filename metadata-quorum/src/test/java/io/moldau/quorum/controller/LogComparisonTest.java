@@ -13,7 +13,9 @@ import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.codec.SnapshotCodec;
+import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.election.FormerLeadership;
+import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.election.PossibleLoss;
 import io.moldau.metadata.machine.MetadataState;
@@ -22,6 +24,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,8 +136,8 @@ class LogComparisonTest extends ControllerFixture {
         fence(3);
         fence(2);
         restart(1, 3);
-        report(1, 10, new FormerLeadership(1, 1, List.of(1, 2)));
-        report(3, 5, BEFORE_CUT);
+        report(1, 10, BEFORE_CUT); // Its stored metadata lags.
+        report(3, 5, null);
         assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
 
         apply(Images.unfence(2, image));
@@ -168,6 +171,34 @@ class LogComparisonTest extends ControllerFixture {
         report(1, 5, null);
 
         assertThat(partition().leader()).isEqualTo(3);
+    }
+
+    @Test
+    void theFormerLeaderIsStillAwaitedAfterASecondPowerFailure() {
+        create();
+        fence(1);
+        restart(2, 3);
+        report(2, 10, BEFORE_CUT);
+        restart(2, 3);
+        report(2, 10, null);
+        report(3, 10, null);
+
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+    }
+
+    @Test
+    void aRecoveryOfTheQuorumKeepsTheComparison() {
+        create();
+        fence(1);
+        restart(2, 3);
+
+        var recovered =
+                ClusterRecovery.recover(image, 2, Images.id(77), Set.of(3), 0)
+                        .image()
+                        .partition("t", 0);
+
+        assertThat(recovered.elr()).isEmpty();
+        assertThat(recovered.comparison()).isEqualTo(LogComparison.of(List.of(2, 3)));
     }
 
     @Test

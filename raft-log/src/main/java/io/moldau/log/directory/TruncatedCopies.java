@@ -55,7 +55,10 @@ public final class TruncatedCopies {
     /// Copies the records from `offset` on, before the log is truncated there. A failure is only
     /// logged, because the replica must follow its leader in any case. The caller must have the
     /// exclusive use of the log.
-    public void keep(PartitionLog log, long offset) {
+    ///
+    /// @param areReplaced whether other records will get their offsets. A deletion of all earlier
+    ///   records then includes them
+    public void keep(PartitionLog log, long offset, boolean areReplaced) {
         var disk = context.disk();
         var path = directories.newPath(log.partition(), PartitionDirectoryName.STRAY);
         var copy =
@@ -65,7 +68,9 @@ public final class TruncatedCopies {
                         log.partition().partition(),
                         Math.max(offset, log.logStartOffset()),
                         log.logEndOffset(),
-                        log.logStartOffset(),
+                        areReplaced
+                                ? Math.max(offset, log.logStartOffset() + 1)
+                                : log.logEndOffset(),
                         context.clock().wallMs());
         var event =
                 LOGGER.atWarn()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// Its file `truncated-records` has one line: the partition, and the four numbers below.
 ///
-/// @param logStartOffset that of the replica at the truncation
+/// @param obsoleteFrom the start offset of the partition from which on they count as deleted
 /// @param createdMs the wall-clock time of the truncation
 @NullMarked
 public record TruncatedRecords(
@@ -23,7 +23,7 @@ public record TruncatedRecords(
         int partition,
         long firstOffset,
         long endOffset,
-        long logStartOffset,
+        long obsoleteFrom,
         long createdMs) {
     private static final String FILE = "truncated-records";
     private static final long RETENTION_MS = 7 * 86_400_000L;
@@ -51,16 +51,11 @@ public record TruncatedRecords(
         PartitionMetadata.write(disk, path, topicId, true);
         var line =
                 "%s %s %s %s %s"
-                        .formatted(partition, firstOffset, endOffset, logStartOffset, createdMs);
+                        .formatted(partition, firstOffset, endOffset, obsoleteFrom, createdMs);
         CheckpointFile.write(disk, path.resolve(FILE), List.of(line), true);
     }
 
     public long expiresAtMs() {
         return createdMs + RETENTION_MS;
-    }
-
-    /// Returns true if DeleteRecords or retention has since removed all records before these.
-    public boolean isDeletedBy(long startOffset) {
-        return startOffset > logStartOffset && startOffset >= firstOffset;
     }
 }

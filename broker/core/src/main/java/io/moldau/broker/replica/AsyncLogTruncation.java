@@ -25,7 +25,8 @@ final class AsyncLogTruncation {
         Runnable truncation =
                 () -> {
                     if (firstKept != NO_COPY) {
-                        handle.logProvider().keepTruncated(context.name(), log, firstKept);
+                        handle.logProvider()
+                                .keepTruncated(context.name(), log, firstKept, firstKept >= offset);
                     }
                     if (isFull) {
                         log.truncateFullyAndStartAt(offset);

@@ -84,7 +84,9 @@ public interface LogProvider {
 
     /// Copies the records from `offset` on to a stray directory that expires. Blocks, and never
     /// fails.
-    void keepTruncated(TopicPartition name, PartitionLog log, long offset);
+    ///
+    /// @param areReplaced whether other records will get their offsets
+    void keepTruncated(TopicPartition name, PartitionLog log, long offset, boolean areReplaced);
 
     /// Deletes a log's files.
     void delete(TopicPartition name, PartitionLog log);

@@ -490,8 +490,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
     }
 
     @Override
-    public void keepTruncated(TopicPartition name, PartitionLog log, long offset) {
-        find(name, log.topicId()).logs().truncatedCopies().keep(log, offset);
+    public void keepTruncated(
+            TopicPartition name, PartitionLog log, long offset, boolean areReplaced) {
+        find(name, log.topicId()).logs().truncatedCopies().keep(log, offset, areReplaced);
     }
 
     public TruncatedCopyRetention truncatedCopies() {

@@ -68,11 +68,21 @@ public final class TruncatedCopyRetention {
                 || !topic.partitions().get(copy.partition()).replicas().contains(nodeId)) {
             return true;
         }
+        return startOffsetOf(copy) >= copy.obsoleteFrom();
+    }
+
+    /// Returns the offset below which the records of the copy's partition are deleted.
+    public long startOffsetOf(TruncatedRecords copy) {
+        var current = image;
+        var topic = current == null ? null : current.topic(copy.topicId());
+        if (current == null || topic == null) {
+            return 0;
+        }
         var name = new TopicPartition(topic.name(), copy.partition());
         var directory = directoryOf.apply(name);
         var logs = directory == null ? null : directory.logs();
-        var tier = current.tieredLogs().log(topic.id(), copy.partition());
-        return logs != null
-                && copy.isDeletedBy(TieredLogs.startOffset(tier, logs.startOffset(name)));
+        return TieredLogs.startOffset(
+                current.tieredLogs().log(topic.id(), copy.partition()),
+                logs == null ? 0 : logs.startOffset(name));
     }
 }

@@ -70,7 +70,7 @@ class PowerCutTest {
     ///
     /// @param keptRecords for each node
     private void cutPower(int... keptRecords) throws IOException {
-        IntStream.rangeClosed(1, 3).parallel().forEach(nodes::kill);
+        IntStream.of(3, 2, 1).forEach(nodes::kill); // The leader outlasts the quorum.
         for (int id = 1; id <= 3; id++) {
             Files.delete(root.resolve("metadata" + id).resolve("boot.id"));
             try (var files =

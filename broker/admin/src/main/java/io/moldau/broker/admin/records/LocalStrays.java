@@ -67,9 +67,13 @@ public record LocalStrays(ReplicaManager replicas, Clock clock) {
         return copy.path().getFileName().toString();
     }
 
-    private static StrayRecordPage read(TruncatedRecords copy, StrayRecordsRequest request) {
+    private StrayRecordPage read(TruncatedRecords copy, StrayRecordsRequest request) {
         var page = new PageBuilder(request.topic(), copy.partition());
-        long from = Math.max(copy.firstOffset(), Objects.requireNonNullElse(request.offset(), 0L));
+        long first =
+                Math.max(
+                        copy.firstOffset(),
+                        replicas.logManager().truncatedCopies().startOffsetOf(copy));
+        long from = Math.max(first, Objects.requireNonNullElse(request.offset(), 0L));
         try {
             var corrupt = StrayRecords.read(copy.path(), from, page);
             return new StrayRecordPage(page.lines, page.nextOffset, !corrupt.isEmpty());
