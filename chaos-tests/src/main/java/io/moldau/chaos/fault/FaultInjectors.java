@@ -29,6 +29,7 @@ final class FaultInjectors {
             case STALE_LOG -> DiskFaultInjector::staleLog;
             case DELETE_INDEX -> DiskFaultInjector.corrupting(false, LogCorruptor::deleteIndexes);
             case POWER_LOSS -> DiskFaultInjector.corrupting(true, LogCorruptor::loseUnsynced);
+            case POWER_CUT -> PowerCutInjector::inject;
             case DISK_LOSS ->
                     DiskFaultInjector.corrupting(true, (data, _) -> LogCorruptor.deleteAll(data));
             case DISK_FULL -> DiskFaultInjector::diskFull;

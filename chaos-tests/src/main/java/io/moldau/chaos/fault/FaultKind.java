@@ -127,7 +127,10 @@ public enum FaultKind {
     SWAP_VOTER(Family.MEMBERS, 0, 2_000),
 
     /// Kills a voter until the controller has replaced it, and then starts it with its data.
-    VOTER_LOSS(Family.MEMBERS, 0, 2_000);
+    VOTER_LOSS(Family.MEMBERS, 0, 2_000),
+    /// Cuts the power of all nodes. Earlier releases lose records then, so only its name selects
+    /// it.
+    POWER_CUT(Family.DISK, 0, 1_500);
 
     private static final Map<String, String> LEGACY_LABELS =
             Map.of(
@@ -261,7 +264,7 @@ public enum FaultKind {
     /// would leave little time for the others.
     public static Set<FaultKind> defaults() {
         var kinds = EnumSet.allOf(FaultKind.class);
-        kinds.removeIf(kind -> kind.family == Family.MEMBERS);
+        kinds.removeIf(kind -> kind.family == Family.MEMBERS || kind == POWER_CUT);
         return kinds;
     }
 
@@ -275,7 +278,8 @@ public enum FaultKind {
                             .filter(kind ->
                                     kind.label().equals(label)
                                             || legacyLabel(kind.label()).equals(label)
-                                            || familyLabel(kind).equals(label))
+                                            || (familyLabel(kind).equals(label)
+                                                    && kind != POWER_CUT))
                             .toList();
             if (found.isEmpty()) {
                 throw new IllegalArgumentException(

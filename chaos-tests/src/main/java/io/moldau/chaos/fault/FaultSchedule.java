@@ -186,7 +186,7 @@ public final class FaultSchedule {
                             List.of(FaultTarget.CONTROLLER, FaultTarget.FOLLOWER);
                     case SHRINK, REPLACE_NODE, REPLACE_DISK, SWAP_VOTER, VOTER_LOSS ->
                             List.of(FaultTarget.ONE, FaultTarget.CONTROLLER);
-                    case ROLLING -> List.of(FaultTarget.ALL);
+                    case ROLLING, POWER_CUT -> List.of(FaultTarget.ALL);
                     case COORDINATOR_PAUSE,
                             REASSIGN,
                             ELECT,

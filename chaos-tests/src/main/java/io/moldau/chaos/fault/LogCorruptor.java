@@ -190,7 +190,7 @@ final class LogCorruptor {
     /// the node detects a reboot.
     static String loseUnsynced(Path data, Random random) throws IOException {
         var synced = recoveryPoints(data);
-        Files.deleteIfExists(data.resolve(BOOT_ID_FILE));
+        forgetBoot(data);
         long lost = 0;
         int zeroed = 0;
         for (var directory : partitions(data)) {
@@ -213,6 +213,11 @@ final class LogCorruptor {
             }
         }
         return "%s unsynced bytes lost, %s pages zeroed".formatted(lost, zeroed);
+    }
+
+    /// Makes the node detect a restart of its machine.
+    static void forgetBoot(Path data) throws IOException {
+        Files.deleteIfExists(data.resolve(BOOT_ID_FILE));
     }
 
     private static long baseOffset(Path file) {

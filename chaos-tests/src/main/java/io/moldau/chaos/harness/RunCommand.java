@@ -87,7 +87,7 @@ public final class RunCommand implements Callable<Integer> {
             paramLabel = "FAULT",
             description = {
                 "Inject only these faults, by name or by family (processes, links, admin, clients,"
-                        + " disks, availability, store, members; default: all except members):",
+                        + " disks, availability, store, members; default: all except members and power-cut):",
                 "kill, fast-restart, term, rolling, pause, coordinator-pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
                         + " balance, client-crash, truncate, flip-bits, stale-log, delete-index,"

@@ -45,8 +45,15 @@ class FaultScheduleTest {
                         .filteredOn(fault -> fault.kind().removesReplicas())
                         .hasSize(1);
                 assertThat(episode.faults().getFirst().kind().family()).isEqualTo(Family.DISK);
-                assertThat(episode.faults().getFirst().target())
-                        .isIn(FaultTarget.ONE, FaultTarget.LEADER, FaultTarget.CONTROLLER);
+                var first = episode.faults().getFirst();
+                assertThat(first.target())
+                        .isIn(
+                                first.kind() == FaultKind.POWER_CUT
+                                        ? List.of(FaultTarget.ALL)
+                                        : List.of(
+                                                FaultTarget.ONE,
+                                                FaultTarget.LEADER,
+                                                FaultTarget.CONTROLLER));
             }
         }
     }
@@ -77,9 +84,9 @@ class FaultScheduleTest {
     }
 
     @Test
-    void memberChangesRunOnlyOnRequest() {
+    void memberChangesAndPowerCutsRunOnlyOnRequest() {
         assertThat(EnumSet.complementOf(EnumSet.copyOf(FaultKind.defaults())))
-                .isEqualTo(FaultKind.of(List.of("members")));
+                .isEqualTo(FaultKind.of(List.of("members", "power-cut")));
     }
 
     private static long count(FaultEpisode episode, Family family) {
