@@ -57,6 +57,8 @@ import java.util.zip.ZipInputStream;
 /// - `level-13` and `level-14` (killed) have `a` and `b` in `orders`, and the finalization of that
 ///   level in their metadata log.
 /// - `level-15` (killed) has the same records, from a transaction whose commands have roles.
+/// - `level-16` (killed) has the same records. Its metadata log has a comparison of two replicas
+///   after a power failure, and then the removal of the second replica and its node.
 public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 

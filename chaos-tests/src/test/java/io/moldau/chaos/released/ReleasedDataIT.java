@@ -367,7 +367,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"level-13", "level-14", "level-15"})
+    @ValueSource(strings = {"level-13", "level-14", "level-15", "level-16"})
     @Tag(Tier.FULL)
     void opensADirectoryOfALaterLevel(String name) throws Exception {
         try (var broker = BrokerProcess.start(launchOn(name))) {
