@@ -116,6 +116,24 @@ public final class FlushState {
         return truncations;
     }
 
+    /// Makes the topic id durable if no flush has done so. Thread-safe.
+    void syncTopicId() {
+        if (topicIdSynced || recoveryPoint > 0) {
+            return;
+        }
+        try {
+            AtomicFile.force(context.disk(), directory.resolve(PartitionMetadata.FILE));
+            context.disk().syncDirectory(directory);
+            context.syncRoot().run();
+            topicIdSynced = true;
+        } catch (UncheckedIOException e) {
+            // The log may have been deleted or moved meanwhile.
+            if (!abandoned && !(e.getCause() instanceof NoSuchFileException)) {
+                throw e;
+            }
+        }
+    }
+
     /// Ignores flush failures from now on, because the log is being released or deleted.
     void abandon() {
         abandoned = true;

@@ -284,6 +284,12 @@ public final class PartitionLog {
         return bounds.durableStartOffset();
     }
 
+    /// Call before the log start offset is stored. A directory that loses its topic id in a crash
+    /// is replaced by a new log, which starts at 0. Thread-safe.
+    public void syncTopicId() {
+        flushes.syncTopicId();
+    }
+
     public void onStartStored(long offset) {
         bounds.onStartStored(offset);
     }

@@ -1,7 +1,9 @@
 package io.moldau.chaos.sim;
 
 import static io.moldau.chaos.sim.OptionalWorkload.*;
+import static io.moldau.chaos.sim.OptionalWorkload.POWER_CUTS;
 import static io.moldau.chaos.sim.world.SimFault.*;
+import static io.moldau.chaos.sim.world.SimFault.POWER_CUT;
 
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.Scenario;
@@ -70,6 +72,10 @@ enum NamedScenario {
     UNCLEAN_ELECTIONS_WITH_DELETE_RECORDS(
             shape(2, 1).faults(100, UNCLEAN_ELECTION, DELETION).faults(250, FENCING, PARTITION),
             Mark.SECOND_UNCLEAN_ELECTION_BELOW_DELETION),
+    POWER_CUTS_WITH_DELETE_RECORDS(
+            shape(3, 2, POWER_CUTS).faults(200, DELETION).faults(800, POWER_CUT),
+            Mark.ELECTION_COMPARES_RECORDS,
+            Mark.ELECTION_OMITS_ABSENT_REPLICA),
     OFFSETS_PARTITION_WITHOUT_LEADER(
             shape(2, 1, GROUPS).faults(250, FENCING, PARTITION), Mark.OFFSETS_PARTITION_IS_ELECTED),
     DRAIN_OF_OFFLINE_NODES(

@@ -260,6 +260,9 @@ final class DirectoryCheckpoints {
     void writeLogStarts(Collection<PartitionLog> open) {
         var logs = List.copyOf(open);
         var offsets = logStarts.aboveZero(logs);
+        logs.stream()
+                .filter(log -> offsets.containsKey(log.partition()))
+                .forEach(PartitionLog::syncTopicId);
         logStarts.write(offsets, true);
         logs.forEach(log -> log.onStartStored(offsets.getOrDefault(log.partition(), 0L)));
     }

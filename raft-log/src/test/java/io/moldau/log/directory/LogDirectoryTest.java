@@ -470,6 +470,28 @@ class LogDirectoryTest {
         assertThat(again.openLog(partition(0), ID, CONFIG).logStartOffset()).isEqualTo(4);
     }
 
+    @Test
+    void durableLogStartOfALogThatWasNeverFlushedSurvivesMachineCrash() {
+        for (long seed = 1; seed <= 20; seed++) {
+            // given
+            var disk = new SimDisk(seed);
+            var directory = LogDirectory.open(root, disk, Clock.system(), 10);
+            var log = directory.openLog(partition(0), ID, CONFIG);
+            append(log, 5);
+            log.advanceLogStart(4);
+
+            // when
+            directory.checkpointLogStarts();
+            disk.crash();
+            var again = LogDirectory.open(root, disk, Clock.system(), 10);
+
+            // then
+            assertThat(again.openLog(partition(0), ID, CONFIG).logStartOffset())
+                    .as("seed %s", seed)
+                    .isEqualTo(4);
+        }
+    }
+
     /// Covers a partition that was reassigned away and back, and a topic recreated with the same
     /// name.
     @ParameterizedTest

@@ -306,8 +306,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                 command instanceof AlterPartition change
                         && change.isr().stream().anyMatch(member -> member.nodeId() == leader);
         // If no complete replica is left, the best log or the last known leader must have all
-        // records,
-        // unless too many replicas may have lost some.
+        // records, unless too many replicas may have lost some.
         boolean isBestCandidate =
                 (before.lastKnownElr().contains(leader)
                                 || !Objects.equals(before.possibleLoss(), after.possibleLoss()))

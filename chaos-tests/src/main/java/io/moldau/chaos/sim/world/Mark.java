@@ -36,10 +36,8 @@ public enum Mark {
     COMPACTION_DURING_LASTING_FAULT,
     /// A leader is elected without a complete replica, while another replica has committed records.
     ELECTION_COMPARES_RECORDS,
-
     /// After a power cut, a leader is elected although a replica has not answered.
     ELECTION_OMITS_ABSENT_REPLICA,
-
     /// A compacted log is checked after an unclean election.
     COMPACTION_AFTER_UNCLEAN_ELECTION,
     /// A transactional batch is rejected because its partition was not added in time.
