@@ -30,6 +30,10 @@ public final class KeyPrefixes {
         return ofCluster(clusterId) + "topics/";
     }
 
+    public static String ofClaims(String clusterId) {
+        return ofCluster(clusterId) + "claims/";
+    }
+
     public static String ofTopic(String clusterId, String topicId, long generation) {
         return ofTopics(clusterId) + topicId + "/" + generation + "/";
     }

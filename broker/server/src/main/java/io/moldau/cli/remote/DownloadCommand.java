@@ -150,6 +150,13 @@ final class DownloadCommand extends StoreCommand {
                     asJson() ? (Object) result.sizeBytes() : UnitFormat.size(result.sizeBytes()),
                     path.toString());
             progress.clear();
+            isIncomplete |=
+                    MissingEnds.report(
+                            store,
+                            stored,
+                            result.startOffset(),
+                            result.endOffset(),
+                            session().err()::println);
             for (var range : result.missing()) {
                 isIncomplete = true;
                 session()

@@ -40,6 +40,8 @@ final class ListRemoteCommand extends StoreCommand {
         var logs = logs(store, topic);
         var progress = new ProgressLine(session());
         var errors = new ArrayList<String>();
+        var missingEnds = new ArrayList<String>();
+        boolean hasLostEnd = false;
         for (int i = 0; i < logs.size(); i++) {
             var stored = logs.get(i);
             if (!asJson()) {
@@ -58,6 +60,13 @@ final class ListRemoteCommand extends StoreCommand {
                         log.getEndOffset(),
                         TieredLogs.segmentCount(log),
                         asJson() ? (Object) bytes : UnitFormat.size(bytes));
+                hasLostEnd |=
+                        MissingEnds.report(
+                                store,
+                                stored,
+                                log.getStartOffset(),
+                                log.getEndOffset(),
+                                missingEnds::add);
                 for (var range : stored.unlisted(store, log)) {
                     errors.add(
                             "moldau: %s is damaged: no object has the offsets %s."
@@ -79,7 +88,8 @@ final class ListRemoteCommand extends StoreCommand {
         if (!errors.isEmpty()) {
             errors.add("moldau: 'moldau remote download --skip-damaged' saves the intact records.");
         }
+        missingEnds.forEach(session().err()::println);
         errors.forEach(session().err()::println);
-        return errors.isEmpty() ? ExitStatus.OK : ExitStatus.FAILURE;
+        return errors.isEmpty() && !hasLostEnd ? ExitStatus.OK : ExitStatus.FAILURE;
     }
 }

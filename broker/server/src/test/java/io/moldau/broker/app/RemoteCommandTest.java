@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.cli.CommandResult;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.TransactionIndex;
+import io.moldau.metadata.tier.KeyPrefixes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -66,7 +70,17 @@ class RemoteCommandTest {
             numbered = TieredClients.segments(store, node, "numbered");
             until(() -> TieredClients.segments(store, node, "orders").size() == 2);
             damaged = TieredClients.segments(store, node, "damaged").getLast();
+            until(() -> Files.readString(newestClaim()).contains(" 0 0 180 numbered\n"));
         }
+    }
+
+    private static Path newestClaim() throws IOException {
+        var claims = store.resolve(KeyPrefixes.ofClaims(clusterId));
+        return claims.resolve(
+                names(claims).stream()
+                        .filter(name -> name.matches("00\\d+-\\w+"))
+                        .toList()
+                        .getLast());
     }
 
     private static CommandResult run(String line) {
@@ -158,6 +172,40 @@ class RemoteCommandTest {
         assertThat(names(target.resolve("numbered-0")))
                 .filteredOn(name -> name.endsWith(".log"))
                 .hasSize(17);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, 60, 0 to 9, 1",
+        "0, 0, 0, 0 to 9, 0",
+        "17, 17, 0, 170 to 179, 1",
+        "0, 17, 60, 0 to 179, 1"
+    })
+    void reportsMissingOldestAndNewestObjects(
+            int first, int last, int claimMinutes, String offsets, int status, @TempDir Path target)
+            throws IOException {
+        Files.setLastModifiedTime(
+                newestClaim(),
+                FileTime.from(Instant.now().minus(Duration.ofMinutes(claimMinutes))));
+        for (int i = first; i <= last; i++) {
+            Files.move(numbered.get(i), target.resolve("removed" + i));
+        }
+        var results =
+                List.of(
+                        run("list numbered"),
+                        run("download numbered " + target.resolve("a")),
+                        run("download numbered --skip-damaged " + target.resolve("b")));
+        for (int i = first; i <= last; i++) {
+            Files.move(target.resolve("removed" + i), numbered.get(i));
+        }
+
+        assertThat(results)
+                .allSatisfy(result -> {
+                    assertThat(result.text())
+                            .contains("numbered-0 lacks the offsets " + offsets + ",");
+                    assertThat(result.status()).isEqualTo(status);
+                });
+        assertThat(run("list").assertSuccess()).doesNotContain("lacks");
     }
 
     @Test

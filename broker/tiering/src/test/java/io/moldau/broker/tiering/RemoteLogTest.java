@@ -209,7 +209,7 @@ class RemoteLogTest {
         objects.get(keyOf(3))[0] ^= 1;
         objects.remove(keyOf(15));
         objects.put(keyOf(29), new byte[100]);
-        var stored = new StoredLog("east", "orders", fixture.log());
+        var stored = new StoredLog("east", "orders", fixture.log(), null);
 
         var result = LogDownload.skippingDamage(fixture.store, stored, target, _ -> {});
 

@@ -55,7 +55,8 @@ public final class StoreCatalog {
                         new StoredLog(
                                 log.clusterId(),
                                 catalog.topicNames.get(topicPrefix(log)),
-                                log.id()))
+                                log.id(),
+                                log.claimed()))
                 .sorted(
                         Comparator.comparing(StoredLog::clusterId)
                                 .thenComparing(log -> Objects.requireNonNullElse(log.topic(), ""))
@@ -65,6 +66,8 @@ public final class StoreCatalog {
     }
 
     private void addCluster(String clusterId) throws IOException {
+        // The claim is read first, so that all of its objects were written before the listing.
+        var claimed = ClaimedOffsets.read(store, clusterId);
         var after = "";
         for (boolean more = true; more; ) {
             var page = store.list(KeyPrefixes.ofTopics(clusterId), after, ObjectStore.PAGE_OBJECTS);
@@ -72,6 +75,11 @@ public final class StoreCatalog {
                 after = add(object);
             }
             more = page.more();
+        }
+        for (var each : claimed) {
+            var log = new StoredLog(clusterId, null, each.range().id(), each);
+            byPrefix.put(KeyPrefixes.ofLog(clusterId, log.id()), log);
+            topicNames.putIfAbsent(topicPrefix(log), each.range().topic());
         }
     }
 
@@ -117,7 +125,8 @@ public final class StoreCatalog {
                         .setTopicId(parts.group(2))
                         .setGeneration(Long.parseLong(parts.group(3)))
                         .setPartition(Integer.parseInt(parts.group(4)))
-                        .build());
+                        .build(),
+                null);
     }
 
     private static String topicPrefix(StoredLog log) {

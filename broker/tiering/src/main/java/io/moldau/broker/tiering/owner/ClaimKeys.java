@@ -2,11 +2,13 @@ package io.moldau.broker.tiering.owner;
 
 import io.moldau.broker.objectstore.ObjectContent;
 import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.format.CommittedRange;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.Claim;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -14,7 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
-/// The keys of the objects that prove a cluster's ownership. Only their names matter.
+/// The keys of the objects that prove a cluster's ownership. Only their names matter to a node.
 ///
 /// ```
 /// <cluster id>/claims/<sequence>-<nonce>    a claim
@@ -31,7 +33,7 @@ record ClaimKeys(String clusterId) {
     }
 
     String prefix() {
-        return cluster() + "claims/";
+        return KeyPrefixes.ofClaims(clusterId);
     }
 
     String of(Claim claim) {
@@ -88,10 +90,17 @@ record ClaimKeys(String clusterId) {
     }
 
     void write(ObjectStore store, String key) throws IOException {
+        write(store, key, List.of());
+    }
+
+    void write(ObjectStore store, String key, List<CommittedRange> ranges) throws IOException {
         var text =
                 "The Moldau cluster %s keeps records here. Do not delete this object.\n"
                         .formatted(clusterId);
-        store.put(key, ObjectContent.of(text.getBytes(StandardCharsets.UTF_8)));
+        store.put(
+                key,
+                ObjectContent.of(
+                        (text + CommittedRange.format(ranges)).getBytes(StandardCharsets.UTF_8)));
     }
 
     static boolean exists(ObjectStore store, String key) throws IOException {

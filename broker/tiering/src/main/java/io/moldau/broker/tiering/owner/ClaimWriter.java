@@ -1,13 +1,16 @@
 package io.moldau.broker.tiering.owner;
 
+import io.moldau.broker.tiering.format.CommittedRange;
 import io.moldau.metadata.Outcome;
 import io.moldau.proto.tiering.Claim;
 import io.moldau.proto.tiering.ConfirmClaim;
 import io.moldau.proto.tiering.ProposeClaim;
 import io.moldau.proto.tiering.StoreChange;
 import io.moldau.proto.tiering.Takeover;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// Writes and deletes claims. Each name is committed before its object is written, so that a node
 /// with current metadata knows every claim of its own cluster. Thread-safe.
@@ -57,7 +60,7 @@ record ClaimWriter(OwnerContext context) {
 
     /// Makes the other cluster stop its deletions, even if this one's claims are obsolete to it.
     CompletableFuture<?> object(Finding finding) {
-        return put(context.keys().objection(), finding.store());
+        return put(context.keys().objection(), finding.store(), List::of);
     }
 
     CompletableFuture<?> deleteBelow(long sequence, Finding finding) {
@@ -79,7 +82,7 @@ record ClaimWriter(OwnerContext context) {
     private CompletableFuture<Claim> write(ProposeClaim.Builder proposal, NamedStore store) {
         var claim = proposal.getClaim();
         return context.submit(StoreChange.newBuilder().setPropose(proposal))
-                .thenCompose(_ -> put(context.keys().of(claim), store))
+                .thenCompose(_ -> put(context.keys().of(claim), store, this::committedRanges))
                 .thenApply(_ -> claim);
     }
 
@@ -92,11 +95,30 @@ record ClaimWriter(OwnerContext context) {
                                         .setWrittenSequence(writtenSequence)));
     }
 
-    private CompletableFuture<String> put(String key, NamedStore store) {
+    private CompletableFuture<String> put(
+            String key, NamedStore store, Supplier<List<CommittedRange>> ranges) {
         return context.call(() -> {
-            context.keys().write(store.store(), key);
+            context.keys().write(store.store(), key, ranges.get());
             return key;
         });
+    }
+
+    private List<CommittedRange> committedRanges() {
+        var image = context.metadata().image();
+        var ranges = new ArrayList<CommittedRange>();
+        image.tieredLogs()
+                .topics()
+                .forEach((id, tiered) -> {
+                    var topic = image.topic(id);
+                    for (var log : tiered.logs().values()) {
+                        if (log.hasOldest() && !log.getAdopting()) {
+                            ranges.add(
+                                    CommittedRange.of(
+                                            log, topic == null ? id.toString() : topic.name()));
+                        }
+                    }
+                });
+        return ranges;
     }
 
     private CompletableFuture<List<String>> delete(List<String> keys, Finding finding) {
