@@ -2,6 +2,7 @@ package io.moldau.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.replication.ReplicationMutant;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.testing.Tier;
@@ -55,6 +56,16 @@ class NamedScenarioTest {
         var failure = firstFailure(NamedScenario.KEPT_EPOCHS_BEFORE_UPGRADE, mutant);
 
         assertThat(failure).get().asString().contains(mutant.violation());
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void detectsAnElectionThatDoesNotCompareLogs() {
+        var mutant = ReplicationMutant.ELECTS_THE_LAST_KNOWN_LEADER;
+
+        var failure = firstFailure(NamedScenario.POWER_CUTS_WITH_DELETE_RECORDS, mutant);
+
+        assertThat(failure).get().asString().contains("acknowledged record missing", "is elected");
     }
 
     private static Optional<String> firstFailure(NamedScenario named, MutationHooks mutant) {
