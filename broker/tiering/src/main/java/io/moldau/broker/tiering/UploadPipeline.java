@@ -4,6 +4,7 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.tiering.format.PreparedSegment;
 import io.moldau.env.FailureCauses;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.UploadSource;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.tiering.CommitSegment;
@@ -187,6 +188,7 @@ final class UploadPipeline {
     private void upload(UploadSources.Next next, UploadSlots.Slot slot) {
         var log = tail;
         var previous = tailIndex;
+        long highWatermark = partition.highWatermark();
         var topic = partition.name().topic();
         long nonce = context.workers().random().getAsLong();
         var header = new PreparedSegment.Header(topic, leadership.epoch(), nonce, inFlight - 1);
@@ -196,6 +198,7 @@ final class UploadPipeline {
                 Activity.call(
                                 context.workers().uploads(),
                                 () -> {
+                                    checkOffsets(next.source(), log, highWatermark);
                                     var segment =
                                             context.writer()
                                                     .prepare(log, previous, header, next.source());
@@ -228,6 +231,23 @@ final class UploadPipeline {
                                     advance();
                                 },
                                 shard);
+    }
+
+    /// The offsets of salvaged records come from a corrupt file, so a violation does not stop the
+    /// node.
+    private static void checkOffsets(UploadSource source, TieredLog log, long highWatermark)
+            throws IOException {
+        if (source.startOffset() < log.getEndOffset()
+                || source.endOffset() <= source.startOffset()
+                || source.endOffset() > highWatermark) {
+            throw new IOException(
+                    "The offsets %s to %s were not uploaded: they are not between the end of the remote log, %s, and the high watermark, %s. Report this as a bug"
+                            .formatted(
+                                    source.startOffset(),
+                                    source.endOffset(),
+                                    log.getEndOffset(),
+                                    highWatermark));
+        }
     }
 
     private void onPrepared(@Nullable PreparedSegment segment, @Nullable Throwable cause) {

@@ -161,10 +161,7 @@ final class CutoverRun {
                         TRANSACTIONS_TO_END,
                         ends.keySet(),
                         each -> ends.get(each).equals(stable.get(each)))
-                || !holdsForAll(
-                        "the remaining records to be copied",
-                        ends.keySet(),
-                        each -> isAt(each, ends.get(each)))) {
+                || !isCopied()) {
             return;
         }
         if (link.nowMs() - endsSinceMs < current.getCutover().getIdleMs()) {
@@ -189,10 +186,18 @@ final class CutoverRun {
         var comparison =
                 ClusterComparison.forCutover(link, source, current.getCutover(), topics, groups);
         if (isSourceUnchanged(source, current)
+                && isCopied()
                 && unfenced(current).isEmpty()
                 && passes(comparison)) {
             complete(ends.keySet(), notices, comparison);
         }
+    }
+
+    private boolean isCopied() {
+        return holdsForAll(
+                "the remaining records to be copied",
+                ends.keySet(),
+                each -> isAt(each, ends.get(each)));
     }
 
     private boolean passes(Comparison comparison) {

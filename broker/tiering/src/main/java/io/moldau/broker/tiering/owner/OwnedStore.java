@@ -32,12 +32,18 @@ final class OwnedStore implements ObjectStore {
 
     @Override
     public void put(String key, ObjectContent content) throws IOException {
+        checks().checkWrite(key);
         changesInFlight.incrementAndGet();
         try {
             (context.keys().isData(key) ? writable() : locator.current()).store().put(key, content);
         } finally {
             changesInFlight.decrementAndGet();
         }
+    }
+
+    private KeyChecks checks() {
+        var image = context.metadata().image();
+        return new KeyChecks(image.clusterId(), image.tieredLogs());
     }
 
     private NamedStore writable() throws IOException {
@@ -60,6 +66,10 @@ final class OwnedStore implements ObjectStore {
 
     @Override
     public void deleteAll(List<String> keys) throws IOException {
+        var checks = checks();
+        for (var key : keys) {
+            checks.checkDeletion(key);
+        }
         changesInFlight.incrementAndGet();
         try {
             var store =
