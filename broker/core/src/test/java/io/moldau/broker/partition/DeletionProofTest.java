@@ -95,10 +95,17 @@ class DeletionProofTest {
     }
 
     private static ClusterImage withOrdersOn(int nodeId, int epoch) {
+        return withOrdersOn(nodeId, epoch, Map.of(), newest());
+    }
+
+    private static ClusterImage withOrdersOn(
+            int nodeId, int epoch, Map<Integer, Integer> removals, ClusterImage image) {
         var nodes = List.of(nodeId);
         var partition =
-                new PartitionImage(nodeId, epoch, epoch, nodes, nodes, List.of(), List.of());
-        return new ImageEdit(newest())
+                new PartitionImage(
+                        nodeId, epoch, epoch, nodes, nodes, List.of(), List.of(), List.of(),
+                        List.of(), null, null, removals);
+        return new ImageEdit(image)
                 .put(new TopicImage(id(10), "orders", List.of(partition)))
                 .build();
     }
@@ -222,7 +229,29 @@ class DeletionProofTest {
     void deletesAReplicaThatWasMoved(Arrival arrival) throws IOException {
         startWithARecord(withOrdersOn(1, 2));
 
+        receive(snapshotOf(withOrdersOn(2, 3, Map.of(1, 3), newest())), arrival);
+
+        assertThat(keptDirectories()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keepsAReplicaWhoseRemovalIsNotRecordedDespiteLaterElections(Arrival arrival)
+            throws IOException {
+        startWithARecord(withOrdersOn(1, 2));
+
         receive(snapshotOf(withOrdersOn(2, 3)), arrival);
+
+        assertSetAside();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void deletesAReplicaThatWasMovedBeforeRemovalsAreRecorded(Arrival arrival) throws IOException {
+        var image = atLevel(FeatureLevel.REPLICA_REMOVALS.number() - 1);
+        startWithARecord(withOrdersOn(1, 2, Map.of(), image));
+
+        receive(snapshotOf(withOrdersOn(2, 3, Map.of(), image)), arrival);
 
         assertThat(keptDirectories()).isEmpty();
     }
