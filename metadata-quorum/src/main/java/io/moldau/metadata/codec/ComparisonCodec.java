@@ -116,7 +116,8 @@ final class ComparisonCodec {
                 io.moldau.proto.metadata.LogRange.newBuilder()
                         .setDeletedUpTo(log.deletedUpTo())
                         .setHighWatermark(log.highWatermark())
-                        .setEndOffset(log.endOffset());
+                        .setEndOffset(log.endOffset())
+                        .setUnstableOffsets(log.endOffset() - log.stableOffset());
         log.epochs()
                 .forEach(each ->
                         proto.addEpochsBuilder()
@@ -132,6 +133,7 @@ final class ComparisonCodec {
         return new LogRange(
                 proto.getDeletedUpTo(),
                 proto.getHighWatermark(),
+                proto.getEndOffset() - proto.getUnstableOffsets(),
                 proto.getEndOffset(),
                 epochs.toList());
     }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// tail of a deposed leader, even in a later epoch. It wins only if it contains that log.
 ///
 /// @param owners the replicas that have this log
-/// @param firstUncertainOffset the offset below which the log has all committed records
+/// @param firstUncertainOffset the offset below which the log has all committed records, and the
+///   markers of their transactions
 /// @param deletedUpTo the offset below which a replica has deleted the records of this log
 @NullMarked
 public record BestLog(List<Integer> owners, long firstUncertainOffset, long deletedUpTo) {
@@ -43,7 +44,8 @@ public record BestLog(List<Integer> owners, long firstUncertainOffset, long dele
         }
         return new BestLog(
                 List.copyOf(owners),
-                Math.min(certain, best.endOffset()),
+                // A transaction whose marker was lost can be aborted although it was committed.
+                Math.min(certain, best.stableOffset()),
                 Math.min(deletedUpTo, best.endOffset()));
     }
 

@@ -7,10 +7,21 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @param deletedUpTo the offset below which the records are deleted from the partition
 /// @param highWatermark the last one that the replica has stored
+/// @param stableOffset where the first transaction without a marker starts, or the end offset
 /// @param epochs the last [#EPOCHS_MAX] epochs that have records, the oldest first
 @NullMarked
-public record LogRange(long deletedUpTo, long highWatermark, long endOffset, List<Epoch> epochs) {
+public record LogRange(
+        long deletedUpTo,
+        long highWatermark,
+        long stableOffset,
+        long endOffset,
+        List<Epoch> epochs) {
     public static final int EPOCHS_MAX = 16;
+
+    /// Describes a log without an open transaction.
+    public LogRange(long deletedUpTo, long highWatermark, long endOffset, List<Epoch> epochs) {
+        this(deletedUpTo, highWatermark, endOffset, endOffset, epochs);
+    }
 
     /// @param firstOffset the first offset of the epoch that the log still has
     public record Epoch(int epoch, long firstOffset) {}

@@ -17,6 +17,14 @@ class BestLogTest {
         return new LogReport(node, new LogRange(start, start, end, epochs), null, 0);
     }
 
+    @Test
+    void theWarningIncludesATransactionWhoseMarkerMayBeLost() {
+        var log = new LogRange(0, 11, 9, 11, List.of(new LogRange.Epoch(0, 0)));
+
+        assertThat(best(List.of(1), new LogReport(1, log, null, 0)).firstUncertainOffset())
+                .isEqualTo(9);
+    }
+
     private static BestLog best(List<Integer> members, LogReport... logs) {
         return BestLog.of(List.of(logs), members, List.of());
     }

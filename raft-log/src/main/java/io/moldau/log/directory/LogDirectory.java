@@ -391,12 +391,12 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /// Like [#deleteLog], but the files are kept as a [StrayLog].
-    public void markAsStray(PartitionLog log, String reason) {
+    public Path markAsStray(PartitionLog log, String reason) {
         synchronized (lockFor(log.partition())) {
             log.deferredOps().runPending();
             logs.remove(log.partition(), log);
             release(log);
-            partitionDirectories.markAsStray(log.partition(), reason);
+            return partitionDirectories.markAsStray(log.partition(), reason);
         }
     }
 

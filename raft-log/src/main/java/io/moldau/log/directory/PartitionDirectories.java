@@ -190,8 +190,10 @@ final class PartitionDirectories {
     }
 
     /// Renames the partition's directory to a stray one, which only an operator removes.
-    void markAsStray(TopicPartition partition, String reason) {
-        onSetAside(partition, rename(partition, PartitionDirectoryName.STRAY), reason);
+    Path markAsStray(TopicPartition partition, String reason) {
+        var stray = rename(partition, PartitionDirectoryName.STRAY);
+        onSetAside(partition, stray, reason);
+        return stray;
     }
 
     private void onSetAside(TopicPartition partition, Path renamed, String reason) {

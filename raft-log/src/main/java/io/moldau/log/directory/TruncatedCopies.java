@@ -71,7 +71,8 @@ public final class TruncatedCopies {
                         areReplaced
                                 ? Math.max(offset, log.logStartOffset() + 1)
                                 : log.logEndOffset(),
-                        context.clock().wallMs());
+                        context.clock().wallMs(),
+                        false);
         var event =
                 LOGGER.atWarn()
                         .addKeyValue("partition", log.partition())
@@ -94,6 +95,30 @@ public final class TruncatedCopies {
         }
         directories.onStrayFound(path);
         copies.put(path, copy);
+    }
+
+    /// Makes the records of a log that was set aside available like those of a copy. A failure is
+    /// only logged, because the stray has them in any case.
+    public void onSetAside(PartitionLog log, Path stray) {
+        var whole =
+                new TruncatedRecords(
+                        stray,
+                        log.topicId(),
+                        log.partition().partition(),
+                        log.logStartOffset(),
+                        log.logEndOffset(),
+                        log.logStartOffset() + 1,
+                        context.clock().wallMs(),
+                        true);
+        try {
+            whole.write(context.disk());
+            copies.put(stray, whole);
+        } catch (UncheckedIOException e) {
+            LOGGER.atWarn()
+                    .addKeyValue("directory", stray)
+                    .addKeyValue("reason", FailureCauses.describe(e))
+                    .log("moldau strays export will not find this stray; see moldau strays list");
+        }
     }
 
     /// The truncation changes the first segment, and deletes the later ones, so a link keeps those.
@@ -147,14 +172,28 @@ public final class TruncatedCopies {
             if (!context.disk().exists(copy.path())) {
                 copies.remove(copy.path());
             } else if (isObsolete.test(copy)) {
-                var deleted =
-                        directories.newPath(
-                                new TopicPartition(copy.topicId().toString(), copy.partition()),
-                                PartitionDirectoryName.DELETED);
-                context.disk().rename(copy.path(), deleted);
-                context.fileDeleter().add(deleted, 0);
+                remove(copy);
                 copies.remove(copy.path());
             }
         }
+    }
+
+    private void remove(TruncatedRecords copy) {
+        if (copy.isWholeLog()) {
+            copy.unmark(context.disk());
+            return;
+        }
+        var deleted =
+                directories.newPath(
+                        new TopicPartition(copy.topicId().toString(), copy.partition()),
+                        PartitionDirectoryName.DELETED);
+        context.disk().rename(copy.path(), deleted);
+        context.fileDeleter().add(deleted, 0);
+        LOGGER.atInfo()
+                .addKeyValue("directory", copy.path())
+                .addKeyValue("offset", copy.firstOffset())
+                .addKeyValue("endOffset", copy.endOffset())
+                .log(
+                        "deleted kept records: they have expired, or their topic, their replica or all earlier records were deleted");
     }
 }

@@ -10,12 +10,15 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 
 /// A stray directory with the records that a replica has truncated although they may have been
-/// acknowledged. Unlike other strays, it is deleted automatically.
+/// acknowledged. Any reader of the topic can export them until they expire.
 ///
-/// Its file `truncated-records` has one line: the partition, and the four numbers below.
+/// Its file `truncated-records` has one line: the partition, the four numbers below, and `whole`
+/// for a whole log.
 ///
 /// @param obsoleteFrom the start offset of the partition from which on they count as deleted
 /// @param createdMs the wall-clock time of the truncation
+/// @param isWholeLog false for a copy, which is deleted when it expires. A log that was set aside
+///   remains as an ordinary stray
 @NullMarked
 public record TruncatedRecords(
         Path path,
@@ -24,11 +27,12 @@ public record TruncatedRecords(
         long firstOffset,
         long endOffset,
         long obsoleteFrom,
-        long createdMs) {
+        long createdMs,
+        boolean isWholeLog) {
     private static final String FILE = "truncated-records";
     private static final long RETENTION_MS = 7 * 86_400_000L;
     private static final Pattern LINE =
-            Pattern.compile("([0-9]{1,9})" + " ([0-9]{1,18})".repeat(4));
+            Pattern.compile("([0-9]{1,9})" + " ([0-9]{1,18})".repeat(4) + "( whole)?");
 
     /// Returns empty if the directory is another kind of stray.
     public static Optional<TruncatedRecords> read(Disk disk, Path path) {
@@ -43,7 +47,8 @@ public record TruncatedRecords(
                                 Long.parseLong(line.group(2)),
                                 Long.parseLong(line.group(3)),
                                 Long.parseLong(line.group(4)),
-                                Long.parseLong(line.group(5))))
+                                Long.parseLong(line.group(5)),
+                                line.group(6) != null))
                 .findFirst();
     }
 
@@ -52,7 +57,13 @@ public record TruncatedRecords(
         var line =
                 "%s %s %s %s %s"
                         .formatted(partition, firstOffset, endOffset, obsoleteFrom, createdMs);
-        CheckpointFile.write(disk, path.resolve(FILE), List.of(line), true);
+        CheckpointFile.write(
+                disk, path.resolve(FILE), List.of(isWholeLog ? line + " whole" : line), true);
+    }
+
+    /// Makes the directory an ordinary stray.
+    public void unmark(Disk disk) {
+        disk.delete(path.resolve(FILE));
     }
 
     public long expiresAtMs() {

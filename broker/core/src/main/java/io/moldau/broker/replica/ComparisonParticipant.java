@@ -1,6 +1,7 @@
 package io.moldau.broker.replica;
 
 import io.moldau.log.PartitionLog;
+import io.moldau.log.segment.CorruptLogException;
 import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
@@ -81,8 +82,18 @@ final class ComparisonParticipant {
         return new LogRange(
                 Math.min(required, TieredLogs.startOffset(view.tier(), required)),
                 log.highWatermark(),
+                stableOffset(log),
                 log.logEndOffset(),
                 List.copyOf(epochs));
+    }
+
+    private static long stableOffset(PartitionLog log) {
+        try {
+            return log.lastStableOffset(log.logEndOffset());
+        } catch (CorruptLogException _) {
+            return log.logEndOffset(); // Only a warning depends on it, and the election must not
+            // wait.
+        }
     }
 
     /// Deletes the records that another replica had deleted before the last comparison. The log

@@ -82,6 +82,9 @@ public interface LogProvider {
     /// Closes a log and keeps its files for an operator; the next [#open] creates an empty log.
     void setAside(TopicPartition name, PartitionLog log, String reason);
 
+    /// Like [#setAside], for a replica that continues without these records. They can be exported.
+    void setAsideAsLost(TopicPartition name, PartitionLog log, String reason);
+
     /// Copies the records from `offset` on to a stray directory that expires. Blocks, and never
     /// fails.
     ///

@@ -442,7 +442,7 @@ public final class ReplicaLogHandle {
 
     /// Continues with an empty log that starts at `offset`, and keeps the files of this one.
     void setAsideAndStartAt(long offset, String reason) {
-        logProvider.setAside(name, log(), reason);
+        logProvider.setAsideAsLost(name, log(), reason);
         state = LogHandleState.CLOSED;
         truncateFullyAndStartAt(offset);
     }

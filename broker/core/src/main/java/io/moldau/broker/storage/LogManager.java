@@ -490,6 +490,12 @@ public final class LogManager implements LogProvider, AutoCloseable {
     }
 
     @Override
+    public void setAsideAsLost(TopicPartition name, PartitionLog log, String reason) {
+        var logs = find(name, log.topicId()).logs();
+        logs.truncatedCopies().onSetAside(log, logs.markAsStray(log, reason));
+    }
+
+    @Override
     public void keepTruncated(
             TopicPartition name, PartitionLog log, long offset, boolean areReplaced) {
         find(name, log.topicId()).logs().truncatedCopies().keep(log, offset, areReplaced);

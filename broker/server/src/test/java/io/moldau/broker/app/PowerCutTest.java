@@ -8,6 +8,7 @@ import static io.moldau.broker.app.TestNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.cli.CommandResult;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -160,6 +161,35 @@ class PowerCutTest {
 
     @Test
     @Tag(Tier.FULL)
+    void aLogThatIsSetAsideAsAWholeCanBeExported() throws Exception {
+        writeRecords(1_000);
+        cutPower(0, 0, RECORDS);
+        Files.writeString(logs(3).resolve("replication-offset-checkpoint"), "0\n1\norders 0 20\n");
+        start(1, 2);
+        awaitIsrOf(2);
+
+        start(3);
+        awaitIsrOf(3);
+
+        assertThat(nodes.commands().run("strays export orders")).hasSize(RECORDS);
+        try (var admin = nodes.clients().admin()) {
+            produce(nodes.node(1), "orders", 0, "after the cut");
+            admin.deleteRecords(Map.of(ORDERS, RecordsToDelete.beforeOffset(-1))).all().get();
+        }
+        assertThat(nodes.commands().run("strays export orders")).isEmpty();
+        assertThat(strays(logs(3)))
+                .singleElement()
+                .satisfies(stray ->
+                        await().atMost(TIMEOUT)
+                                .until(() ->
+                                        !Files.exists(
+                                                logs(3).resolve(stray)
+                                                        .resolve("truncated-records"))));
+        assertThat(records(logs(3))).contains("record-119");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
     void withoutTheFormerLeaderAnOperatorElectsTheBestLog() throws Exception {
         writeRecords(0);
         cutPower(RECORDS, 10, 15);
@@ -169,6 +199,14 @@ class PowerCutTest {
                         partition().isComparingLogs()
                                 && partition().comparison().reports().size() == 2);
         assertThat(partition().comparison().formerLeadership().leader()).isEqualTo(1);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(
+                                        CommandResult.of(
+                                                        "cluster health -b "
+                                                                + nodes.commands().bootstrap())
+                                                .text())
+                                .contains("If one cannot return"));
 
         try (var admin = nodes.clients().admin()) {
             admin.electLeaders(ElectionType.UNCLEAN, Set.of(ORDERS)).all().get();

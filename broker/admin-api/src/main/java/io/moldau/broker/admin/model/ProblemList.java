@@ -94,6 +94,15 @@ public final class ProblemList {
                 partition);
     }
 
+    /// Adds an offline partition whose replicas may all have lost records.
+    public void addAwaitingReplicas(TopicPartition partition) {
+        addPartition(
+                OFFLINE_PARTITIONS,
+                "no leader until more replicas have compared their logs",
+                "Start the nodes with the replicas, which 'moldau topics describe' lists. If one cannot return, run 'moldau partitions elect TOPIC --unclean', which elects the best of the others and loses what only that one has",
+                partition);
+    }
+
     /// Adds an offline partition that no node can lead without an unclean election.
     public void addWithoutEligibleReplica(TopicPartition partition) {
         addPartition(
