@@ -320,7 +320,10 @@ class SecretNamesTest {
                 assertThat(texts)
                         .as(route)
                         .anyMatch(text ->
-                                text.startsWith(route.endsWith("/safe-to-stop") ? "503" : "200")));
+                                route.endsWith("/strays/records")
+                                        ? text.contains("has no such stray of topic secret-topic")
+                                        : text.startsWith(
+                                                route.endsWith("/safe-to-stop") ? "503" : "200")));
         assertThat(
                         List.of(
                                 "/metrics",
