@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Handles DeleteRecords for one partition (KIP-107). The response is delayed until every replica
-/// in the ISR or ELR has advanced its log start offset, so that no deleted record reappears under
+/// that can be elected has advanced its log start offset, so that no deleted record reappears under
 /// the next leader. In a tiered topic, the quorum commits the new start offset first. Confined to
 /// the partition's shard thread.
 public final class RecordDeleter {

@@ -242,9 +242,9 @@ public final class Replica {
                 && leader.mayReadAt(node, offset);
     }
 
-    /// Returns the lowest durable log start offset of all replicas in the ISR or ELR. None of them
-    /// has records below it, even after a crash. Returns -1 while one of them has not reported its
-    /// offset.
+    /// Returns the lowest durable log start offset of all replicas that can be elected. None of
+    /// them has records below it, even after a crash. Returns -1 while one of them has not reported
+    /// its offset.
     public long lowWatermark() {
         return roleManager.currentRole() instanceof LeaderRole leader
                 ? leader.lowWatermark()

@@ -61,6 +61,11 @@ class IsrTracker {
         return pendingId != NONE || hasUnresolvedProposal;
     }
 
+    boolean isComparisonMember(int node) {
+        var comparison = image.comparison();
+        return comparison != null && comparison.members().contains(node);
+    }
+
     boolean isInElr(int node) {
         return image.elr().contains(node);
     }

@@ -463,10 +463,12 @@ public class LeaderReplica {
     }
 
     /// Returns true if the node could be the next leader, because it is in the maximal ISR or the
-    /// ELR.
+    /// ELR, or has left them with a possible loss and could win a comparison of logs.
     public boolean mayBeElected(int node) {
         var follower = follower(node);
-        return (follower != null && follower.maybeInIsr()) || isrTracker.isInElr(node);
+        return (follower != null && follower.maybeInIsr())
+                || isrTracker.isInElr(node)
+                || isrTracker.isComparisonMember(node);
     }
 
     private @Nullable FollowerProgress follower(int node) {

@@ -1,5 +1,11 @@
 package io.moldau.broker.replication;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.LogComparison;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /// Tests the leader state machine with transcripts; see [LeaderTranscript].
@@ -482,6 +488,32 @@ class LeaderReplicaTest {
                         > open 2 at 2 after 1
                           accept 2 from 3
                         """);
+    }
+
+    /// DeleteRecords waits for such a node.
+    @Test
+    void aFormerMemberOfTheIsrWithAPossibleLossMayBeElected() {
+        var image =
+                new PartitionImage(
+                        1,
+                        2,
+                        0,
+                        List.of(1, 2, 3),
+                        List.of(1),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        LogComparison.of(List.of(2)),
+                        null,
+                        Map.of());
+
+        var leader =
+                new LeaderReplica(
+                        1, image, ListLog.of("1").inEpoch(2), ReplicationSettings.DEFAULT, 0);
+
+        assertThat(leader.mayBeElected(2)).isTrue();
+        assertThat(leader.mayBeElected(3)).isFalse();
     }
 
     @Test
