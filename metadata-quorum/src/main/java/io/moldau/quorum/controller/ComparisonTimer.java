@@ -8,10 +8,12 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.ComparisonDecisions;
 import io.moldau.metadata.decision.PartitionRules;
+import io.moldau.metadata.election.LogComparison;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -31,7 +33,16 @@ final class ComparisonTimer {
 
     private static final int PARTITIONS_PER_COMMAND = 10_000;
 
-    private record Wait(PartitionImage partition, long sinceMs, long durationMs) {}
+    private record Wait(
+            PartitionId id,
+            PartitionImage partition,
+            LogComparison comparison,
+            long sinceMs,
+            long durationMs) {
+        Wait restartedAt(long nowMs) {
+            return new Wait(id, partition, comparison, nowMs, durationMs);
+        }
+    }
 
     private final long waitMs;
     private final ControllerRequestTracker requests;
@@ -59,8 +70,8 @@ final class ComparisonTimer {
                 .removeIf(each ->
                         !each.getValue().partition().equals(image.partition(each.getKey())));
         var due =
-                waits.keySet().stream()
-                        .filter(id -> isDue(id, nowMs))
+                waits.values().stream()
+                        .filter(wait -> isDue(wait, nowMs))
                         .limit(PARTITIONS_PER_COMMAND)
                         .toList();
         if (!due.isEmpty()) {
@@ -95,26 +106,29 @@ final class ComparisonTimer {
             }
         }
         var last = waits.get(id);
-        boolean continues =
+        long sinceMs =
                 last != null
-                        && known != null
-                        && known.reports().size() >= comparison.reports().size();
+                                && known != null
+                                && known.reports().size() >= comparison.reports().size()
+                        ? last.sinceMs()
+                        : nowMs;
         boolean isUnclean =
                 comparison.isRequested()
                         || PartitionRules.of(topic.name(), image).uncleanElections();
         waits.put(
                 id,
                 new Wait(
+                        id,
                         after,
-                        continues ? last.sinceMs() : nowMs,
+                        comparison,
+                        sinceMs,
                         isUnclean ? Math.min(waitMs, UNCLEAN_WAIT_MS_MAX) : waitMs));
     }
 
-    private boolean isDue(PartitionId id, long nowMs) {
-        var wait = waits.get(id);
+    private boolean isDue(Wait wait, long nowMs) {
         long sinceMs = wait.sinceMs();
         for (int nodeId : wait.partition().replicas()) {
-            if (!wait.partition().comparison().hasAnswered(nodeId)) {
+            if (!wait.comparison().hasAnswered(nodeId)) {
                 sinceMs = Math.max(sinceMs, lastAnswerMs.getOrDefault(nodeId, sinceMs));
             }
         }
@@ -124,22 +138,22 @@ final class ComparisonTimer {
     /// Submits only the partitions that would get a leader. The others are tried again after
     /// another wait.
     private void endWaits(
-            List<PartitionId> due, ClusterImage image, long nowMs, List<ControllerEffect> effects) {
+            List<Wait> due, ClusterImage image, long nowMs, List<ControllerEffect> effects) {
         var all =
                 due.stream()
-                        .map(id ->
-                                new ComparedPartition(id, waits.get(id).partition().leaderEpoch()))
+                        .map(wait ->
+                                new ComparedPartition(wait.id(), wait.partition().leaderEpoch()))
                         .toList();
         var predicted = ComparisonDecisions.decide(new EndComparisons(all), image).image();
         var electable =
                 all.stream()
-                        .filter(each -> !predicted.partition(each.id()).isComparingLogs())
+                        .filter(each ->
+                                !Objects.requireNonNull(predicted.partition(each.id()))
+                                        .isComparingLogs())
                         .toList();
         if (electable.isEmpty()
                 || requests.submit(EndComparisons.class, new EndComparisons(electable), effects)) {
-            due.forEach(id ->
-                    waits.compute(
-                            id, (_, wait) -> new Wait(wait.partition(), nowMs, wait.durationMs())));
+            due.forEach(wait -> waits.put(wait.id(), wait.restartedAt(nowMs)));
         }
     }
 }

@@ -85,7 +85,7 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
                     BinaryOperator.maxBy(Comparator.comparingLong(TopicStray::endOffset)));
         }
         return strays.stream()
-                .filter(stray -> longest.get(startOf(stray)).node() == stray.node())
+                .filter(stray -> longest.getOrDefault(startOf(stray), stray).node() == stray.node())
                 .toList();
     }
 
