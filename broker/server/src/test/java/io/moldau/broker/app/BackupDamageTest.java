@@ -296,7 +296,8 @@ class BackupDamageTest {
         var segments = createTiered("archive");
         var first = create();
         corrupt(segments.getFirst()); // The copy fails until this is undone.
-        run("backup restore --topic archive --as inherited --backup " + first).assertSuccess();
+        run("backup restore --topic archive --as inherited --skip-tiered-check --backup " + first)
+                .assertSuccess();
 
         until(() -> !nodes.node(1).image().backups().corruptKeys().isEmpty());
         var flawed = run("backup create --topic inherited");
@@ -313,7 +314,8 @@ class BackupDamageTest {
         var second = latest();
 
         trim("inherited", 20);
-        run("backup restore --topic inherited --as copy --backup " + second).assertSuccess();
+        run("backup restore --topic inherited --as copy --skip-tiered-check --backup " + second)
+                .assertSuccess();
         Files.delete(obstacle);
         assertThat(clients.readAll("copy")).isEqualTo(range(0, 35));
         until(() -> nodes.node(1).image().backups().state().getInheritancesCount() == 0);

@@ -109,9 +109,11 @@ class TieredClusterTest {
     @Test
     void uncleanLeaderContinuesAfterTheRemoteRecords() throws Exception {
         clients.create("unclean", List.of(2, 1), "unclean.leader.election.enable=true");
-        clients.produce("unclean", 0, 5);
+        clients.produce("unclean", 0, 15);
+        // While a follower is away, the first upload would close the active segment at any offset.
+        clients.awaitLocalStart("unclean", 10);
         nodes.stop(1);
-        clients.produce("unclean", 5, 35);
+        clients.produce("unclean", 15, 35);
         clients.awaitLocalStart("unclean", 30);
         nodes.stop(2);
 
