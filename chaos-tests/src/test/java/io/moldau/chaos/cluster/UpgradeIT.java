@@ -66,6 +66,11 @@ class UpgradeIT {
                     .createTopic(
                             new NewTopic(TRANSFERS, 2, (short) 3)
                                     .configs(Map.of("min.insync.replicas", "2")));
+            for (int id = 1; id <= cluster.size(); id++) {
+                // The first releases log this if they are stopped while they write their disk
+                // reserve.
+                cluster.node(id).expectStackTrace("no space kept back");
+            }
             var producers =
                     new IdempotentProducers(
                             cluster.bootstrap(),
