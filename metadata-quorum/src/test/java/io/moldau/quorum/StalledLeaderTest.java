@@ -1,6 +1,7 @@
 package io.moldau.quorum;
 
 import static io.moldau.quorum.TestCluster.TIMEOUT;
+import static io.moldau.quorum.TestCluster.VOTE_HOOK;
 import static io.moldau.quorum.TestCluster.commit;
 import static io.moldau.quorum.TestCluster.submitAndWait;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,9 +28,6 @@ class StalledLeaderTest {
     private static final Duration FAILOVER = Duration.ofSeconds(9);
 
     private static final long STALL_TIMEOUT_MS = QuorumConfig.Timeouts.DEFAULTS.stallMs();
-
-    /// Ratis calls this at the start of a vote, in which it writes its term file.
-    private static final String VOTE_HOOK = "RaftServerImpl.requestVote";
 
     @TempDir Path temp;
 

@@ -34,14 +34,19 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 
 /// Several quorum nodes in this process, connected by real sockets.
 public final class TestCluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
     static final String CLUSTER = "cluster";
+
+    /// Ratis calls this at the start of a vote, in which it writes its term file.
+    static final String VOTE_HOOK = "RaftServerImpl.requestVote";
 
     private final Path temp;
     private final Optional<PeerTls> tls;
@@ -114,6 +119,10 @@ public final class TestCluster implements AutoCloseable {
         }
 
         void start(Group group) {
+            start(group, _ -> {});
+        }
+
+        private void start(Group group, Consumer<MetadataQuorum> onOpened) {
             quorum =
                     QuorumStartup.start(
                             QuorumConfigs.withSnapshotsEvery(snapshotThreshold, dir, id)
@@ -122,7 +131,7 @@ public final class TestCluster implements AutoCloseable {
                                     .withAddress(address())
                                     .withTimeouts(timeouts),
                             disk,
-                            _ -> {});
+                            onOpened);
         }
 
         void startStandalone() {
@@ -201,10 +210,39 @@ public final class TestCluster implements AutoCloseable {
             nodes.put(id, new Node(id));
         }
         var voters = nodes.values().stream().map(Node::member).toList();
-        forEachConcurrently(
-                nodes.values().stream().toList(),
-                node -> node.start(new Group.Bootstrapping(CLUSTER, voters)));
+        var group = new Group.Bootstrapping(CLUSTER, voters);
+        if (timeouts.failoverMs() < TIMEOUT.toMillis()) {
+            forEachConcurrently(List.copyOf(nodes.values()), node -> node.start(group));
+        } else {
+            startWithOneCandidate(group);
+        }
         return this;
+    }
+
+    /// Ratis gives each voter one early election. After a split vote, or if the others were not
+    /// running yet, the next one takes an election timeout. So node 1 starts last, and only its
+    /// vote requests arrive.
+    private void startWithOneCandidate(Group group) {
+        var candidate = node(1).member().peerId();
+        var unopened = new AtomicInteger(nodes.size() - 1);
+        CodeInjectionForTesting.put(
+                VOTE_HOOK,
+                (_, sender, _) -> {
+                    if (!candidate.equals(sender)) {
+                        throw new IllegalStateException("only node 1 may be elected");
+                    }
+                    return true;
+                });
+        try {
+            forEachConcurrently(
+                    List.copyOf(nodes.values()),
+                    node -> {
+                        await().atMost(TIMEOUT).until(() -> node.id != 1 || unopened.get() == 0);
+                        node.start(group, _ -> unopened.decrementAndGet());
+                    });
+        } finally {
+            CodeInjectionForTesting.remove(VOTE_HOOK);
+        }
     }
 
     /// Starts a single-node cluster without an inter-node port, see [Node#open()].
@@ -220,9 +258,13 @@ public final class TestCluster implements AutoCloseable {
             var done = new ArrayList<CompletableFuture<Void>>();
             nodes.forEach(node ->
                     done.add(CompletableFuture.runAsync(() -> action.accept(node), threads)));
-            CompletableFuture.allOf(done.toArray(CompletableFuture[]::new))
-                    .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    .join();
+            try {
+                CompletableFuture.allOf(done.toArray(CompletableFuture[]::new))
+                        .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                        .join();
+            } finally {
+                threads.shutdownNow();
+            }
         }
     }
 
