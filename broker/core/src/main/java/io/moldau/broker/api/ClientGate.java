@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Closes the connection instead of handling a request while the node's metadata is not fit to
-/// serve it. Every client retries after a disconnection.
+/// serve it. The client then tries another node.
 public final class ClientGate<Q extends ApiMessage, S extends ApiMessage>
         extends DelegatingHandler<Q, S> {
     private static final Set<ApiKeys> ALWAYS_SERVED =

@@ -39,12 +39,18 @@ final class ConnectionQuotas {
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
     private final List<ListenerQuota> listenerQuotas = new CopyOnWriteArrayList<>();
     private volatile Resolved current;
+    private volatile boolean isStarted;
     private ConnectionLimits requested;
     private CompletableFuture<?> lastChange = CompletableFuture.completedFuture(null);
 
     ConnectionQuotas(ConnectionLimits limits) {
         requested = limits;
         current = resolve(limits);
+    }
+
+    void startAccepting() {
+        isStarted = true;
+        listenerQuotas.forEach(ListenerQuota::updateAccepting);
     }
 
     /// Applies the limits in the background, because resolving a host may block. Open connections
@@ -143,7 +149,8 @@ final class ConnectionQuotas {
 
         private boolean mustPauseAccepting() {
             var limits = current.limits();
-            return throttled
+            return !isStarted
+                    || throttled
                     || connectionCount.get() >= limits.byListener().get(listener.name())
                     || total.get() >= limits.total();
         }

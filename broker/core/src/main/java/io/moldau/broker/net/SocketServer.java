@@ -115,7 +115,7 @@ public final class SocketServer implements AutoCloseable {
         this.handshakeExecutor = DaemonThreads.computePool("tls", HANDSHAKE_IDLE_SECONDS);
     }
 
-    /// Binds all listeners and starts accepting connections.
+    /// Binds all listeners. Connections wait in the listen backlog until [#startAccepting()].
     ///
     /// @throws BindFailedException if a listener cannot be bound; all others are closed again
     public static SocketServer bind(
@@ -143,6 +143,11 @@ public final class SocketServer implements AutoCloseable {
         return server;
     }
 
+    /// May be called from any thread, and repeatedly.
+    public void startAccepting() {
+        connectionQuotas.startAccepting();
+    }
+
     private void listen(ListenerConfig listener) {
         var bootstrap =
                 new ServerBootstrap()
@@ -150,6 +155,7 @@ public final class SocketServer implements AutoCloseable {
                         .channel(serverChannel())
                         .option(ChannelOption.SO_BACKLOG, config.backlog())
                         .option(ChannelOption.SO_REUSEADDR, true)
+                        .option(ChannelOption.AUTO_READ, false)
                         .option(
                                 ChannelOption.RECVBUF_ALLOCATOR,
                                 new ServerChannelRecvByteBufAllocator())

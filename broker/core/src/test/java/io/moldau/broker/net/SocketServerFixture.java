@@ -56,6 +56,7 @@ final class SocketServerFixture implements AutoCloseable {
                             new RequestRouter(List.of(handlers)),
                             quotas,
                             Auditor.NONE);
+            server.startAccepting();
         } catch (BindFailedException e) {
             shutDownLoops();
             throw e;

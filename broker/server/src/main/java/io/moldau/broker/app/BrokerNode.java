@@ -29,6 +29,7 @@ import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
+import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.OverloadCause;
 import io.moldau.broker.telemetry.ClientTelemetry;
@@ -58,6 +59,9 @@ import org.jspecify.annotations.Nullable;
 /// Components start in dependency order (directories, quorum, partitions, groups, sockets) and stop
 /// in reverse order, so that none calls a component that is not running.
 public final class BrokerNode implements AutoCloseable {
+
+    /// Below the 10 s after which librdkafka assumes that a broker does not support ApiVersions.
+    private static final long FIRST_ACCEPT_DELAY_MS_MAX = 5_000;
 
     private final Clock clock;
     private final Components components = new Components();
@@ -114,6 +118,7 @@ public final class BrokerNode implements AutoCloseable {
             }
             InitialUserCreator.ensure(node.quorum, users);
             node.isCreatingUsers = false;
+            node.socketServer.startAccepting();
             node.accessPlugins.start(node.config, node.clusterId(), node.listeners());
             return node;
         } catch (QuorumStartException e) {
@@ -296,6 +301,7 @@ public final class BrokerNode implements AutoCloseable {
                         telemetry,
                         audit.auditor());
         socketServer = network.server();
+        scheduleAccepting(replicas.shards());
         var stalledDisks = new StalledDiskHandler(replicas, socketServer, config.stallTimeoutMs());
         storage.watchdog().onMeasured(stalledDisks::check);
         storage.watchdog()
@@ -303,6 +309,19 @@ public final class BrokerNode implements AutoCloseable {
                         OverloadCause.CLIENT_MEMORY,
                         () -> network.server().connectionsWaitingForMemory() > 0);
         return network;
+    }
+
+    /// A new node can serve nothing until it has started, and some clients exit if [ClientGate]
+    /// closes their only connection. So its connections wait, unless the start takes long.
+    private void scheduleAccepting(Shards shards) {
+        if (isFirstStart) {
+            var _ =
+                    shards.all()
+                            .getFirst()
+                            .schedule(FIRST_ACCEPT_DELAY_MS_MAX, socketServer::startAccepting);
+        } else {
+            socketServer.startAccepting();
+        }
     }
 
     /// Returns when the node belongs to a cluster and has caught up with its metadata.

@@ -38,7 +38,7 @@ record NetworkSubsystem(
         implements Subsystem {
     private static final long COUNT_INTERVAL_MS = 5_000;
 
-    /// Binds the listeners, which serve requests from then on.
+    /// Binds the listeners; see [SocketServer#startAccepting()].
     static NetworkSubsystem bind(
             NodeContext node,
             Shards shards,

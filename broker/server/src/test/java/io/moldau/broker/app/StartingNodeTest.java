@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.ClientGate;
 import io.moldau.cli.CommandResult;
@@ -9,15 +10,29 @@ import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
 import io.moldau.testing.TestClients;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -25,7 +40,8 @@ import picocli.CommandLine;
 /// Clients that connect as soon as the port of a new node is open.
 class StartingNodeTest {
     @TempDir Path directory;
-    private final String address = "127.0.0.1:" + FreePorts.next();
+    private final int port = FreePorts.next();
+    private final String address = "127.0.0.1:" + port;
 
     @Test
     void aCommandWaitsUntilTheNodeServesMoreThanApiVersions() {
@@ -52,6 +68,55 @@ class StartingNodeTest {
         try (var _ = InProcessNodes.startNode(settings, List.of(), Clock.system(), options)) {
             assertThat(CommandResult.of("topics create orders -b " + address).assertSuccess())
                     .contains("orders");
+        }
+    }
+
+    /// kcat exits if its only connection is closed.
+    @Test
+    void theFirstConnectionGetsMetadataWithTheNode() throws Exception {
+        var settings =
+                Map.of(
+                        "listeners",
+                        "PLAINTEXT://" + address,
+                        "log.dir",
+                        directory.toString(),
+                        "admin.listen",
+                        "none");
+        var response = new FutureTask<>(this::requestMetadataOnce);
+        var options =
+                new StartOptions(
+                        () -> Thread.ofPlatform().start(response), false, (router, _) -> router);
+
+        try (var _ = InProcessNodes.startNode(settings, List.of(), Clock.system(), options)) {
+            assertThat(response.get().brokers()).hasSize(1);
+        }
+    }
+
+    private MetadataResponse requestMetadataOnce() throws IOException {
+        var header = new RequestHeader(ApiKeys.METADATA, (short) 4, "first", 0);
+        var request =
+                Utils.toArray(
+                        MetadataRequest.Builder.allTopics()
+                                .build(header.apiVersion())
+                                .serializeWithHeader(header));
+        try (var socket =
+                await().atMost(TestNodes.TIMEOUT)
+                        .pollInSameThread()
+                        .pollInterval(Duration.ofNanos(1))
+                        .ignoreException(ConnectException.class)
+                        .until(
+                                () -> new Socket(InetAddress.getLoopbackAddress(), port),
+                                Socket::isConnected)) {
+            socket.getOutputStream()
+                    .write(
+                            ByteBuffer.allocate(Integer.BYTES + request.length)
+                                    .putInt(request.length)
+                                    .put(request)
+                                    .array());
+            var in = new DataInputStream(socket.getInputStream());
+            return (MetadataResponse)
+                    AbstractResponse.parseResponse(
+                            ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
         }
     }
 
