@@ -1,6 +1,7 @@
 package io.moldau.broker.api.topic;
 
 import io.moldau.broker.api.ItemResult;
+import io.moldau.broker.api.LeadershipCondition;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
@@ -31,8 +31,6 @@ import org.apache.kafka.common.protocol.Errors;
 /// A null topic list means all partitions; the response then omits those that needed no election.
 public record ElectLeadersHandler(MetadataAccess metadata)
         implements RequestHandler<ElectLeadersRequestData, ElectLeadersResponseData> {
-    private static final long POLL_MS = 20;
-    private static final long WAIT_MS_MAX = 20_000;
 
     @Override
     public CompletableFuture<ElectLeadersResponseData> handle(
@@ -58,20 +56,23 @@ public record ElectLeadersHandler(MetadataAccess metadata)
                         type.get() == ElectionType.UNCLEAN
                                         && outcome
                                                 instanceof Outcome.PartitionOutcomes(var elections)
-                                ? awaitLeaders(
-                                        elections, Math.min(request.timeoutMs(), WAIT_MS_MAX))
+                                ? awaitLeaders(context, elections, request.timeoutMs())
                                 : CompletableFuture.completedFuture(outcome))
                 .thenApply(outcome -> response(request, outcome));
     }
 
     /// An unclean election ends when the replicas have reported their logs.
     private CompletableFuture<Outcome> awaitLeaders(
-            List<PartitionOutcome> elections, long remainingMs) {
-        if (remainingMs > 0 && elections.stream().anyMatch(this::isPending)) {
-            var delay = CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS);
-            return CompletableFuture.runAsync(() -> {}, delay)
-                    .thenCompose(_ -> awaitLeaders(elections, remainingMs - POLL_MS));
-        }
+            RequestContext context, List<PartitionOutcome> elections, long timeoutMs) {
+        return LeadershipCondition.await(
+                        metadata,
+                        context.connection(),
+                        timeoutMs,
+                        () -> elections.stream().noneMatch(this::isPending))
+                .thenApply(_ -> withTimeouts(elections));
+    }
+
+    private Outcome withTimeouts(List<PartitionOutcome> elections) {
         var results =
                 elections.stream()
                         .map(each ->
@@ -82,7 +83,7 @@ public record ElectLeadersHandler(MetadataAccess metadata)
                                                 Errors.REQUEST_TIMED_OUT,
                                                 "The replicas have not reported their logs yet. The election continues; check their nodes and disks.")
                                         : each);
-        return CompletableFuture.completedFuture(new Outcome.PartitionOutcomes(results.toList()));
+        return new Outcome.PartitionOutcomes(results.toList());
     }
 
     private boolean isPending(PartitionOutcome election) {
