@@ -72,6 +72,7 @@ public final class TruncatedCopies {
                                 ? Math.max(offset, log.logStartOffset() + 1)
                                 : log.logEndOffset(),
                         context.clock().wallMs(),
+                        lastEpochOf(log),
                         false);
         var event =
                 LOGGER.atWarn()
@@ -109,6 +110,7 @@ public final class TruncatedCopies {
                         log.logEndOffset(),
                         log.logStartOffset() + 1,
                         context.clock().wallMs(),
+                        lastEpochOf(log),
                         true);
         try {
             whole.write(context.disk());
@@ -119,6 +121,10 @@ public final class TruncatedCopies {
                     .addKeyValue("reason", FailureCauses.describe(e))
                     .log("moldau strays export will not find this stray; see moldau strays list");
         }
+    }
+
+    private static int lastEpochOf(PartitionLog log) {
+        return log.epochOf(log.logEndOffset() - 1).orElse(-1);
     }
 
     /// The truncation changes the first segment, and deletes the later ones, so a link keeps those.

@@ -12,11 +12,12 @@ import org.jspecify.annotations.NullMarked;
 /// A stray directory with the records that a replica has truncated although they may have been
 /// acknowledged. Any reader of the topic can export them until they expire.
 ///
-/// Its file `truncated-records` has one line: the partition, the four numbers below, and `whole`
+/// Its file `truncated-records` has one line: the partition, the five numbers below, and `whole`
 /// for a whole log.
 ///
 /// @param obsoleteFrom the start offset of the partition from which on they count as deleted
 /// @param createdMs the wall-clock time of the truncation
+/// @param leaderEpoch the epoch of the last record, or -1
 /// @param isWholeLog false for a copy, which is deleted when it expires. A log that was set aside
 ///   remains as an ordinary stray
 @NullMarked
@@ -28,11 +29,13 @@ public record TruncatedRecords(
         long endOffset,
         long obsoleteFrom,
         long createdMs,
+        int leaderEpoch,
         boolean isWholeLog) {
     private static final String FILE = "truncated-records";
     private static final long RETENTION_MS = 7 * 86_400_000L;
     private static final Pattern LINE =
-            Pattern.compile("([0-9]{1,9})" + " ([0-9]{1,18})".repeat(4) + "( whole)?");
+            Pattern.compile(
+                    "([0-9]{1,9})" + " ([0-9]{1,18})".repeat(4) + " (-?[0-9]{1,10})( whole)?");
 
     /// Returns empty if the directory is another kind of stray.
     public static Optional<TruncatedRecords> read(Disk disk, Path path) {
@@ -48,15 +51,22 @@ public record TruncatedRecords(
                                 Long.parseLong(line.group(3)),
                                 Long.parseLong(line.group(4)),
                                 Long.parseLong(line.group(5)),
-                                line.group(6) != null))
+                                Math.clamp(Long.parseLong(line.group(6)), -1, Integer.MAX_VALUE),
+                                line.group(7) != null))
                 .findFirst();
     }
 
     public void write(Disk disk) {
         PartitionMetadata.write(disk, path, topicId, true);
         var line =
-                "%s %s %s %s %s"
-                        .formatted(partition, firstOffset, endOffset, obsoleteFrom, createdMs);
+                "%s %s %s %s %s %s"
+                        .formatted(
+                                partition,
+                                firstOffset,
+                                endOffset,
+                                obsoleteFrom,
+                                createdMs,
+                                leaderEpoch);
         CheckpointFile.write(
                 disk, path.resolve(FILE), List.of(isWholeLog ? line + " whole" : line), true);
     }

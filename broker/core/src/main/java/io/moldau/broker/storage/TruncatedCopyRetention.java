@@ -1,8 +1,11 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.replica.LogRemoval;
 import io.moldau.log.layout.TruncatedRecords;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.tier.TieredLogs;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides how long this node keeps its [TruncatedRecords]. A copy goes when it expires, with its
 /// topic, with the deletion of the records before it, and with the replica, without which the node
-/// would not learn of such a deletion. Thread-safe.
+/// would not learn of such a deletion. As for a log, [LogRemovals] decides whether the metadata
+/// proves a removal. Thread-safe.
 @NullMarked
 public final class TruncatedCopyRetention {
     private final Supplier<List<DataDir>> directories;
@@ -48,8 +52,19 @@ public final class TruncatedCopyRetention {
                 copies.addAll(logs.truncatedCopies().all());
             }
         }
-        copies.removeIf(copy -> !copy.topicId().equals(topicId) || isObsolete(copy, nowMs));
+        copies.removeIf(copy ->
+                !copy.topicId().equals(topicId) || !hasReplica(copy) || isObsolete(copy, nowMs));
         return copies;
+    }
+
+    private boolean hasReplica(TruncatedRecords copy) {
+        var current = image;
+        var partition = current == null ? null : partitionOf(copy, current);
+        return partition != null && partition.replicas().contains(nodeId);
+    }
+
+    private static @Nullable PartitionImage partitionOf(TruncatedRecords copy, ClusterImage image) {
+        return image.partition(new PartitionId(copy.topicId(), copy.partition()));
     }
 
     boolean isObsolete(TruncatedRecords copy, long nowMs) {
@@ -60,15 +75,16 @@ public final class TruncatedCopyRetention {
         if (nowMs >= copy.expiresAtMs()) {
             return true;
         }
-        var topic = current.topic(copy.topicId());
-        if (topic == null) {
-            return !current.trash().contains(copy.topicId());
+        if (current.topic(copy.topicId()) == null) {
+            return LogRemovals.ofMissingTopic(copy.topicId(), current) instanceof LogRemoval.Delete;
         }
-        if (!topic.hasPartition(copy.partition())
-                || !topic.partitions().get(copy.partition()).replicas().contains(nodeId)) {
-            return true;
+        var partition = partitionOf(copy, current);
+        if (partition == null) {
+            return false;
         }
-        return startOffsetOf(copy) >= copy.obsoleteFrom();
+        return partition.replicas().contains(nodeId)
+                ? startOffsetOf(copy) >= copy.obsoleteFrom()
+                : LogRemovals.mayDelete(nodeId, copy.leaderEpoch(), partition, current);
     }
 
     /// Returns the offset below which the records of the copy's partition are deleted.
