@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 /// ```
 public final class KeyPrefixes {
     private static final Pattern CLUSTER = Pattern.compile("[\\w=-]+");
+    private static final Pattern OF_LOG =
+            Pattern.compile("[^/]+/topics/([\\w-]{21}[AQgw])/(\\d{1,18})/(\\d{1,9})/[^/]+");
     private static final Pattern ESCAPED = Pattern.compile("=([0-9a-f]{1,4})=");
 
     /// Follows the prefix of a cluster.
@@ -40,6 +42,19 @@ public final class KeyPrefixes {
 
     public static String ofLog(String clusterId, TieredLog log) {
         return ofTopic(clusterId, log.getTopicId(), log.getGeneration()) + log.getPartition() + "/";
+    }
+
+    /// Returns the topic ID, the generation and the partition if the key is directly under a result
+    /// of [#ofLog].
+    public static Optional<TieredLog> logOf(String key) {
+        return Optional.of(OF_LOG.matcher(key))
+                .filter(Matcher::matches)
+                .map(parts ->
+                        TieredLog.newBuilder()
+                                .setTopicId(parts.group(1))
+                                .setGeneration(Long.parseLong(parts.group(2)))
+                                .setPartition(Integer.parseInt(parts.group(3)))
+                                .build());
     }
 
     /// Has a topic ID, because operators may give two clusters the same cluster ID.

@@ -8,7 +8,8 @@ import org.jspecify.annotations.NullMarked;
 /// partition's shard thread.
 @NullMarked
 final class TieredDiscard {
-    /// Covers the claim that the search needs.
+    /// Limits how long the partition lacks this replica, so it does not grow with the intervals of
+    /// tiered storage. A search that takes longer only costs a copy.
     private static final long WAIT_MS_MAX = 30_000;
 
     private static final long NOT_WAITING = Long.MIN_VALUE;

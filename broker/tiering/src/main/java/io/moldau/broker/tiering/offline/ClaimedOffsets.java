@@ -3,12 +3,12 @@ package io.moldau.broker.tiering.offline;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.objectstore.StoredObject;
+import io.moldau.broker.tiering.format.ClaimContent;
 import io.moldau.broker.tiering.format.CommittedRange;
 import io.moldau.metadata.tier.KeyPrefixes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,10 +16,8 @@ import java.util.List;
 /// What the newest claim of a cluster says about one partition.
 ///
 /// @param writtenMs the time of the claim, by the store's clock
-public record ClaimedOffsets(CommittedRange range, long writtenMs) {
-    /// A running cluster writes a claim within this time after it has deleted objects. A deleted
-    /// topic takes longest, because its objects are listed again after ten minutes.
-    private static final Duration NEXT_CLAIM = Duration.ofMinutes(15);
+/// @param nextClaimMs see [ClaimContent]
+public record ClaimedOffsets(CommittedRange range, long writtenMs, long nextClaimMs) {
 
     private static final int CLAIM_BYTES_MAX = 256 << 20;
 
@@ -44,8 +42,9 @@ public record ClaimedOffsets(CommittedRange range, long writtenMs) {
             }
             return List.of(); // A running cluster has replaced it.
         }
-        return CommittedRange.parse(new String(content.array(), StandardCharsets.UTF_8)).stream()
-                .map(range -> new ClaimedOffsets(range, newest.modifiedMs()))
+        var claim = ClaimContent.parse(new String(content.array(), StandardCharsets.UTF_8));
+        return claim.ranges().stream()
+                .map(range -> new ClaimedOffsets(range, newest.modifiedMs(), claim.nextClaimMs()))
                 .toList();
     }
 
@@ -54,7 +53,7 @@ public record ClaimedOffsets(CommittedRange range, long writtenMs) {
     /// @param deletedUpTo the start offset in the newest index, which may be later than the claim
     List<Missing> outside(OffsetRange found, long deletedUpTo, long nowMs) {
         var missing = new ArrayList<Missing>();
-        boolean isRecent = nowMs - writtenMs < NEXT_CLAIM.toMillis();
+        boolean isRecent = nowMs - writtenMs < nextClaimMs;
         long start = Math.max(range.startOffset(), deletedUpTo);
         add(missing, start, Math.min(found.startOffset(), range.endOffset()), isRecent);
         // The oldest objects are deleted first, so one that follows a remaining record was lost.

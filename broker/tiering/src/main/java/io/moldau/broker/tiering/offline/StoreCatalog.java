@@ -6,22 +6,17 @@ import io.moldau.broker.objectstore.StoredObject;
 import io.moldau.broker.tiering.format.CorruptObjectException;
 import io.moldau.broker.tiering.format.SegmentKey;
 import io.moldau.metadata.tier.KeyPrefixes;
-import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the partitions of all clusters in a store; see [KeyPrefixes]. It skips the rest of a
 /// partition's keys after each page, so it needs at most about one request per partition.
 public final class StoreCatalog {
-    private static final Pattern KEY =
-            Pattern.compile("([\\w=-]+)/topics/([\\w-]+)/(\\d{1,18})/(\\d{1,9})/([^/]+)");
 
     /// Sorts after the name of every segment.
     private static final String LAST_NAME = "~";
@@ -72,7 +67,7 @@ public final class StoreCatalog {
         for (boolean more = true; more; ) {
             var page = store.list(KeyPrefixes.ofTopics(clusterId), after, ObjectStore.PAGE_OBJECTS);
             for (var object : page.objects()) {
-                after = add(object);
+                after = add(clusterId, object);
             }
             more = page.more();
         }
@@ -84,19 +79,21 @@ public final class StoreCatalog {
     }
 
     /// Returns the key after which the listing continues.
-    private String add(StoredObject object) throws IOException {
+    private String add(String clusterId, StoredObject object) throws IOException {
         int nameAt = object.key().lastIndexOf('/') + 1;
         if (object.key().startsWith(KeyPrefixes.NAME, nameAt)) {
             topicNames.put(
                     object.key().substring(0, nameAt),
                     object.key().substring(nameAt + KeyPrefixes.NAME.length()));
         }
-        var parts = KEY.matcher(object.key());
-        if (!parts.matches() || SegmentKey.parse(parts.group(5)).isEmpty()) {
+        var id = KeyPrefixes.logOf(object.key());
+        if (id.isEmpty() || SegmentKey.parse(object.key().substring(nameAt)).isEmpty()) {
             return object.key();
         }
-        var prefix = object.key().substring(0, parts.start(5));
-        var log = byPrefix.computeIfAbsent(prefix, _ -> logOf(parts));
+        var prefix = object.key().substring(0, nameAt);
+        var log =
+                byPrefix.computeIfAbsent(
+                        prefix, _ -> new StoredLog(clusterId, null, id.get(), null));
         if (!topicNames.containsKey(topicPrefix(log))) {
             try {
                 var reader = log.reader(store);
@@ -114,19 +111,6 @@ public final class StoreCatalog {
             }
         }
         return prefix + LAST_NAME;
-    }
-
-    private static StoredLog logOf(Matcher parts) {
-        var clusterId = KeyPrefixes.clusterOf(parts.group(1)).orElseThrow();
-        return new StoredLog(
-                clusterId,
-                null,
-                TieredLog.newBuilder()
-                        .setTopicId(parts.group(2))
-                        .setGeneration(Long.parseLong(parts.group(3)))
-                        .setPartition(Integer.parseInt(parts.group(4)))
-                        .build(),
-                null);
     }
 
     private static String topicPrefix(StoredLog log) {

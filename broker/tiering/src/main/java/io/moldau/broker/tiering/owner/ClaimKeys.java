@@ -2,13 +2,11 @@ package io.moldau.broker.tiering.owner;
 
 import io.moldau.broker.objectstore.ObjectContent;
 import io.moldau.broker.objectstore.ObjectStore;
-import io.moldau.broker.tiering.format.CommittedRange;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.Claim;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -90,17 +88,14 @@ record ClaimKeys(String clusterId) {
     }
 
     void write(ObjectStore store, String key) throws IOException {
-        write(store, key, List.of());
+        write(store, key, "");
     }
 
-    void write(ObjectStore store, String key, List<CommittedRange> ranges) throws IOException {
+    void write(ObjectStore store, String key, String details) throws IOException {
         var text =
                 "The Moldau cluster %s keeps records here. Do not delete this object.\n"
                         .formatted(clusterId);
-        store.put(
-                key,
-                ObjectContent.of(
-                        (text + CommittedRange.format(ranges)).getBytes(StandardCharsets.UTF_8)));
+        store.put(key, ObjectContent.of((text + details).getBytes(StandardCharsets.UTF_8)));
     }
 
     static boolean exists(ObjectStore store, String key) throws IOException {

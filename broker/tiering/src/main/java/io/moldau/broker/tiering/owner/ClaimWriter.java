@@ -1,5 +1,6 @@
 package io.moldau.broker.tiering.owner;
 
+import io.moldau.broker.tiering.format.ClaimContent;
 import io.moldau.broker.tiering.format.CommittedRange;
 import io.moldau.metadata.Outcome;
 import io.moldau.proto.tiering.Claim;
@@ -15,6 +16,9 @@ import java.util.function.Supplier;
 /// Writes and deletes claims. Each name is committed before its object is written, so that a node
 /// with current metadata knows every claim of its own cluster. Thread-safe.
 record ClaimWriter(OwnerContext context) {
+    /// Allows for a slow store, and for a change of the node that writes the claims.
+    private static final long NEXT_CLAIM_MARGIN_MS = 300_000;
+
     /// Writes the next claim to a store that has the written one. That one stays, for the nodes
     /// whose metadata is older. The earlier ones are deleted first, which makes room in a file
     /// system that is full.
@@ -60,7 +64,7 @@ record ClaimWriter(OwnerContext context) {
 
     /// Makes the other cluster stop its deletions, even if this one's claims are obsolete to it.
     CompletableFuture<?> object(Finding finding) {
-        return put(context.keys().objection(), finding.store(), List::of);
+        return put(context.keys().objection(), finding.store(), () -> "");
     }
 
     CompletableFuture<?> deleteBelow(long sequence, Finding finding) {
@@ -82,7 +86,7 @@ record ClaimWriter(OwnerContext context) {
     private CompletableFuture<Claim> write(ProposeClaim.Builder proposal, NamedStore store) {
         var claim = proposal.getClaim();
         return context.submit(StoreChange.newBuilder().setPropose(proposal))
-                .thenCompose(_ -> put(context.keys().of(claim), store, this::committedRanges))
+                .thenCompose(_ -> put(context.keys().of(claim), store, () -> content().format()))
                 .thenApply(_ -> claim);
     }
 
@@ -95,15 +99,14 @@ record ClaimWriter(OwnerContext context) {
                                         .setWrittenSequence(writtenSequence)));
     }
 
-    private CompletableFuture<String> put(
-            String key, NamedStore store, Supplier<List<CommittedRange>> ranges) {
+    private CompletableFuture<String> put(String key, NamedStore store, Supplier<String> details) {
         return context.call(() -> {
-            context.keys().write(store.store(), key, ranges.get());
+            context.keys().write(store.store(), key, details.get());
             return key;
         });
     }
 
-    private List<CommittedRange> committedRanges() {
+    private ClaimContent content() {
         var image = context.metadata().image();
         var ranges = new ArrayList<CommittedRange>();
         image.tieredLogs()
@@ -118,7 +121,10 @@ record ClaimWriter(OwnerContext context) {
                         }
                     }
                 });
-        return ranges;
+        // A deleted topic takes longest, because its objects are listed twice.
+        return new ClaimContent(
+                context.options().deletionDelayMs() + context.periodMs() + NEXT_CLAIM_MARGIN_MS,
+                ranges);
     }
 
     private CompletableFuture<List<String>> delete(List<String> keys, Finding finding) {

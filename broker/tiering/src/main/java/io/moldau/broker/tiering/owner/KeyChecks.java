@@ -6,7 +6,6 @@ import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.Uuid;
 
 /// The last check of each key that is written or deleted, against the current metadata. It is
@@ -14,8 +13,6 @@ import org.apache.kafka.common.Uuid;
 /// Keys also come from the store's listings, so a violation fails the operation and does not stop
 /// the node.
 record KeyChecks(String clusterId, TieredLogs logs) {
-    private static final Pattern SEGMENT =
-            Pattern.compile("[^/]+/topics/([\\w-]{21}[AQgw])/\\d+/(\\d{1,9})/[^/]+");
 
     void checkWrite(String key) throws StoreException {
         if (!key.startsWith(KeyPrefixes.ofCluster(clusterId))) {
@@ -26,12 +23,10 @@ record KeyChecks(String clusterId, TieredLogs logs) {
     /// A deletion that ignores a log's offsets reaches its oldest or its newest segment first.
     void checkDeletion(String key) throws StoreException {
         checkWrite(key);
-        var parts = SEGMENT.matcher(key);
         var log =
-                parts.matches()
-                        ? logs.log(
-                                Uuid.fromString(parts.group(1)), Integer.parseInt(parts.group(2)))
-                        : null;
+                KeyPrefixes.logOf(key)
+                        .map(id -> logs.log(Uuid.fromString(id.getTopicId()), id.getPartition()))
+                        .orElse(null);
         if (log != null
                 && log.hasOldest()
                 && (key.equals(keyOf(log, log.getOldest()))
