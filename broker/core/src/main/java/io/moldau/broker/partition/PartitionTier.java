@@ -56,6 +56,17 @@ public final class PartitionTier {
         return TieredLogs.startOffset(state(), log.logStartOffset());
     }
 
+    /// Returns true if clients must not learn yet that the records below [#startOffset] are
+    /// deleted. When tiered storage is disabled, the leader's local start becomes the start offset,
+    /// and a replica that still has earlier records would bring them back as the next leader.
+    public boolean isStartPending(PartitionLog log) {
+        var state = state();
+        long start = startOffset(log);
+        return start > (state == null ? 0 : state.getStartOffset())
+                && replica.followersLowWatermark() < start
+                && replica.hasFormerObjects();
+    }
+
     /// Returns the leader epoch of the record at [#startOffset], or `orElse` if there is none.
     public int startEpoch(PartitionLog log, int orElse) {
         var state = state();

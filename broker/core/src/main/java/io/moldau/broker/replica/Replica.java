@@ -251,6 +251,11 @@ public final class Replica {
                 : logHandle.durableStartOffset();
     }
 
+    /// See [ReplicationPeers#hasFormerObjects].
+    public boolean hasFormerObjects() {
+        return context.peers().hasFormerObjects(context.topicId(), tier());
+    }
+
     /// Like [#lowWatermark()], without this replica; [Long#MAX_VALUE] if no other one counts.
     public long followersLowWatermark() {
         return roleManager.currentRole() instanceof LeaderRole leader

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests a tiered partition whose leader has deleted its local copy of the offsets 0 to 3. The
 /// follower keeps them, because it does not find their object.
@@ -84,6 +86,28 @@ class TieredDeletionTest {
 
         assertThat(cluster.metadata().leader()).isEqualTo(2);
         assertThat(startOf(follower)).isGreaterThanOrEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void disablingReportsNoDeletionThatTheNextLeaderWouldUndo(boolean isEnabledAgain) {
+        follower.pauseMetadata();
+
+        setTiered(false);
+        setTiered(isEnabledAgain);
+
+        assertThat(startOf(follower)).isZero();
+        assertThat(leader.read(0).error()).isEqualTo(Errors.OFFSET_NOT_AVAILABLE);
+        assertThat(leader.read(4).error()).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void disablingDeletesTheRecordsOnEveryReplicaWithoutAFurtherWrite() {
+        setTiered(false);
+
+        eventually(() -> assertThat(leader.read(0).error()).isEqualTo(Errors.OFFSET_OUT_OF_RANGE));
+        assertThat(follower.<Long>onShard(partition -> partition.log().durableStartOffset()))
+                .isEqualTo(4);
     }
 
     @Test

@@ -163,8 +163,10 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
             Partition partition, ListOffsetsPartition query, boolean committedOnly) {
         return partition.query(
                 log -> {
-                    if (needsHighWatermark(query.timestamp())
-                            && !partition.isHighWatermarkCurrent()) {
+                    if ((needsHighWatermark(query.timestamp())
+                                    && !partition.isHighWatermarkCurrent())
+                            || (query.timestamp() != ListOffsetsRequest.LATEST_TIMESTAMP
+                                    && partition.tier().isStartPending(log))) {
                         return CompletableFuture.completedFuture(
                                 partitionError(query, Errors.OFFSET_NOT_AVAILABLE));
                     }

@@ -209,6 +209,10 @@ public final class FetchItem {
             preferredReplica = nearestReplica;
             return;
         }
+        if (fetchOffset < logStartOffset && partition.tier().isStartPending(log)) {
+            fail(Errors.OFFSET_NOT_AVAILABLE, leadership);
+            return;
+        }
         if (fetchOffset < logStartOffset) {
             outOfRange();
             return;
