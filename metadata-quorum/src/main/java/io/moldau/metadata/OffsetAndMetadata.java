@@ -21,4 +21,9 @@ public record OffsetAndMetadata(
     public boolean isCopied() {
         return expireTimestampMs == COPIED;
     }
+
+    OffsetAndMetadata withOffset(long newOffset) {
+        return new OffsetAndMetadata(
+                newOffset, leaderEpoch, metadata, commitTimestampMs, expireTimestampMs, topicId);
+    }
 }

@@ -400,7 +400,7 @@ public final class OffsetTable implements CommittedOffsets {
         }
     }
 
-    /// Restores offsets from a snapshot.
+    /// Stores offsets without a commit, such as those of a snapshot.
     public void restore(String group, String topic, Uuid topicId, CommittedOffsetRows rows) {
         beforeChange(group);
         put(getOrCreateOffsets(group, topic, topicId), rows, Integer.MAX_VALUE);
@@ -414,5 +414,14 @@ public final class OffsetTable implements CommittedOffsets {
     Map<String, PartitionOffsets> topics(String group) {
         var topics = groups.get(group);
         return topics == null ? Map.of() : topics;
+    }
+
+    boolean hasOffsetsFor(String topic) {
+        return byTopic.contains(topic);
+    }
+
+    /// Returns the offsets of all groups for a topic, in no particular order.
+    List<PartitionOffsets> offsetsFor(String topic) {
+        return byTopic.of(topic);
     }
 }

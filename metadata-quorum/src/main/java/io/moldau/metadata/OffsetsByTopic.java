@@ -38,6 +38,10 @@ final class OffsetsByTopic {
         }
     }
 
+    boolean contains(String topic) {
+        return first.containsKey(topic);
+    }
+
     /// Returns the offsets of all groups for a topic, in no particular order.
     List<PartitionOffsets> of(String topic) {
         var all = new ArrayList<PartitionOffsets>();

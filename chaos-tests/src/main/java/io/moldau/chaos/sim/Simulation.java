@@ -4,6 +4,7 @@ import io.moldau.broker.logging.LogThreshold;
 import io.moldau.broker.logging.Logging;
 import io.moldau.chaos.sim.backup.SimBackups;
 import io.moldau.chaos.sim.client.CompetingCommitter;
+import io.moldau.chaos.sim.client.LostOffsetChecker;
 import io.moldau.chaos.sim.client.SimAdmin;
 import io.moldau.chaos.sim.client.SimBalancerOperator;
 import io.moldau.chaos.sim.client.SimProducer;
@@ -103,6 +104,7 @@ public final class Simulation {
         balancerChecker = new BalancerChecker(cluster);
         impairmentChecker = new ImpairmentChecker(cluster);
         new RoleChecker(cluster).start();
+        new LostOffsetChecker(cluster).start();
         cluster.controller().start();
         for (int id = 0; id < scenario.producers(); id++) {
             producers.add(new SimProducer(id, cluster));
@@ -214,6 +216,7 @@ public final class Simulation {
         }
         for (int logIndex = 0; logIndex < cluster.scenario().logCount(); logIndex++) {
             cluster.replicationChecker().checkExactlyOnce(logIndex);
+            cluster.replicationChecker().checkLossIsDetected(cluster.leaderOf(logIndex));
             for (int id : cluster.partition(logIndex).replicas()) {
                 cluster.replicationChecker().checkDisk(cluster.node(id).replica(logIndex));
             }

@@ -77,10 +77,10 @@ final class ComparisonCodec {
     static io.moldau.proto.metadata.LogComparison encode(LogComparison comparison) {
         var proto =
                 io.moldau.proto.metadata.LogComparison.newBuilder()
-                        .addAllMembers(comparison.members())
+                        .addAllLastInSync(comparison.lastInSync())
                         .setRequested(comparison.isRequested());
-        if (comparison.earlierFormer() != null) {
-            proto.setEarlierFormer(encode(comparison.earlierFormer()));
+        if (comparison.retainedLeadership() != null) {
+            proto.setRetainedLeadership(encode(comparison.retainedLeadership()));
         }
         for (var each : comparison.reports()) {
             var report =
@@ -105,10 +105,10 @@ final class ComparisonCodec {
                                         each.hasFormer() ? decode(each.getFormer()) : null,
                                         each.getTimestampMs()));
         return new LogComparison(
-                List.copyOf(proto.getMembersList()),
+                List.copyOf(proto.getLastInSyncList()),
                 reports.toList(),
                 proto.getRequested(),
-                proto.hasEarlierFormer() ? decode(proto.getEarlierFormer()) : null);
+                proto.hasRetainedLeadership() ? decode(proto.getRetainedLeadership()) : null);
     }
 
     private static io.moldau.proto.metadata.LogRange encode(LogRange log) {
@@ -154,6 +154,7 @@ final class ComparisonCodec {
     static io.moldau.proto.metadata.PossibleLoss encode(PossibleLoss loss) {
         return io.moldau.proto.metadata.PossibleLoss.newBuilder()
                 .setFirstOffset(loss.firstOffset())
+                .setEndOffset(loss.endOffset())
                 .setLeaderEpoch(loss.leaderEpoch())
                 .setDeletedUpTo(loss.deletedUpTo())
                 .setTimestampMs(loss.timestampMs())
@@ -163,6 +164,7 @@ final class ComparisonCodec {
     static PossibleLoss decode(io.moldau.proto.metadata.PossibleLoss proto) {
         return new PossibleLoss(
                 proto.getFirstOffset(),
+                proto.getEndOffset(),
                 proto.getLeaderEpoch(),
                 proto.getDeletedUpTo(),
                 proto.getTimestampMs());

@@ -271,7 +271,7 @@ public final class ClusterRecovery {
         return comparison != null
                         && surviving(partition.isr()).isEmpty()
                         && surviving(partition.elr()).isEmpty()
-                ? surviving(comparison.members())
+                ? surviving(comparison.lastInSync())
                 : List.of();
     }
 }

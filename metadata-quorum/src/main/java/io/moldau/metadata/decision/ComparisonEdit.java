@@ -17,23 +17,23 @@ import org.jspecify.annotations.Nullable;
 /// have given enough answers for an election.
 @NullMarked
 final class ComparisonEdit {
-    private final Set<Integer> members = new TreeSet<>();
+    private final Set<Integer> lastInSync = new TreeSet<>();
     private final Map<Integer, LogReport> reports = new TreeMap<>();
     private boolean isRequested;
     private boolean hasWaitEnded;
-    private @Nullable FormerLeadership earlierFormer;
+    private @Nullable FormerLeadership retainedLeadership;
 
     ComparisonEdit(@Nullable LogComparison before) {
         if (before != null) {
-            members.addAll(before.members());
+            lastInSync.addAll(before.lastInSync());
             before.reports().forEach(report -> reports.put(report.nodeId(), report));
             isRequested = before.isRequested();
-            earlierFormer = before.earlierFormer();
+            retainedLeadership = before.retainedLeadership();
         }
     }
 
-    Set<Integer> members() {
-        return members;
+    Set<Integer> lastInSync() {
+        return lastInSync;
     }
 
     void request() {
@@ -64,18 +64,21 @@ final class ComparisonEdit {
     }
 
     void removeReport(int nodeId) {
-        earlierFormer = build().formerLeadership();
+        retainedLeadership = build().formerLeadership();
         reports.remove(nodeId);
     }
 
     void removeReports() {
-        earlierFormer = build().formerLeadership();
+        retainedLeadership = build().formerLeadership();
         reports.clear();
     }
 
     LogComparison build() {
         return new LogComparison(
-                List.copyOf(members), List.copyOf(reports.values()), isRequested, earlierFormer);
+                List.copyOf(lastInSync),
+                List.copyOf(reports.values()),
+                isRequested,
+                retainedLeadership);
     }
 
     /// Returns the time of the last report.
@@ -106,7 +109,7 @@ final class ComparisonEdit {
             isDue = false; // That replica is complete, and is elected when it is unfenced.
         } else {
             isDue =
-                    (isUnclean || members.stream().anyMatch(reports::containsKey))
+                    (isUnclean || lastInSync.stream().anyMatch(reports::containsKey))
                             && (hasAll
                                     || (hasWaitEnded
                                             && mayOmitAbsentReplicas(
@@ -120,7 +123,7 @@ final class ComparisonEdit {
         return isDue && !candidates.isEmpty()
                 ? BestLog.of(
                         candidates,
-                        Stream.concat(members.stream(), elr.stream()).toList(),
+                        Stream.concat(lastInSync.stream(), elr.stream()).toList(),
                         former == null ? List.of() : former.isr())
                 : null;
     }

@@ -274,14 +274,14 @@ public final class PartitionChange {
             return null;
         }
         if (newLeader == NO_LEADER) {
-            return comparison.members().isEmpty() && !mayElectUnclean(lastLeader)
+            return comparison.lastInSync().isEmpty() && !mayElectUnclean(lastLeader)
                     ? null
                     : comparison.build();
         }
-        comparison.members().removeAll(isr);
-        return isr.size() >= effectiveMinIsr() || comparison.members().isEmpty()
+        comparison.lastInSync().removeAll(isr);
+        return isr.size() >= effectiveMinIsr() || comparison.lastInSync().isEmpty()
                 ? null
-                : LogComparison.of(comparison.members());
+                : LogComparison.of(comparison.lastInSync());
     }
 
     private boolean isUnchanged() {
@@ -341,12 +341,12 @@ public final class PartitionChange {
             if (wasInIsrOrElr && !isr.contains(id) && !excludedFromElr.contains(id)) {
                 eligible.add(id);
             } else if (wasInIsrOrElr && !isr.contains(id) && comparesLogs()) {
-                comparison().members().add(id);
+                comparison().lastInSync().add(id);
             }
         }
         elr = eligible;
         if (comparison != null) {
-            comparison.members().removeIf(id -> id == lostLogNode || !replicas.contains(id));
+            comparison.lastInSync().removeIf(id -> id == lostLogNode || !replicas.contains(id));
         }
     }
 
@@ -408,15 +408,15 @@ public final class PartitionChange {
             boolean hasRival =
                     !elr.contains(failedNode)
                             && (!elr.isEmpty()
-                                    || edit.members().stream().anyMatch(id -> id != failedNode));
+                                    || edit.lastInSync().stream().anyMatch(id -> id != failedNode));
             if (!hasRival && !(isUnclean && replicas.stream().anyMatch(this::mayLead))) {
                 return electAsOnlyIsrMember(failedNode);
             }
             elr = minus(elr, failedNode); // Otherwise the next change would elect it again.
-            edit.members().add(failedNode);
+            edit.lastInSync().add(failedNode);
         }
-        if (elr.isEmpty() && edit.members().isEmpty()) {
-            edit.members().addAll(last);
+        if (elr.isEmpty() && edit.lastInSync().isEmpty()) {
+            edit.lastInSync().addAll(last);
         }
         var best = edit.bestLog(replicas, elr, last, rules, isUnclean);
         var owner =

@@ -178,7 +178,7 @@ public final class ReassignmentDecisions {
             return remaining.containsAll(before.elr())
                     && remaining.containsAll(before.lastKnownElr())
                     && (before.comparison() == null
-                            || remaining.containsAll(before.comparison().members()));
+                            || remaining.containsAll(before.comparison().lastInSync()));
         }
         long remainingInSync = before.isr().stream().filter(remaining::contains).count();
         return remainingInSync >= needed || remainingInSync == before.isr().size();

@@ -9,33 +9,35 @@ import org.jspecify.annotations.Nullable;
 
 /// The best of the logs that the replicas of a partition have reported.
 ///
-/// A member's log is a prefix of the committed records and an uncommitted tail, so the latest of
-/// these logs has every committed record that any of them has. Another replica may end with the
-/// tail of a deposed leader, even in a later epoch. It wins only if it contains that log.
+/// The log of a last in-sync replica is a prefix of the committed records and an uncommitted tail,
+/// so the latest of these logs has every committed record that any of them has. Another replica may
+/// end with the tail of a deposed leader, even in a later epoch. It wins only if it contains that
+/// log.
 ///
 /// @param owners the replicas that have this log
 /// @param firstUncertainOffset the offset below which the log has all committed records, and the
 ///   markers of their transactions
 /// @param deletedUpTo the offset below which a replica has deleted the records of this log
 @NullMarked
-public record BestLog(List<Integer> owners, long firstUncertainOffset, long deletedUpTo) {
+public record BestLog(
+        List<Integer> owners, long firstUncertainOffset, long deletedUpTo, long endOffset) {
     /// @param candidates must not be empty
-    /// @param members see [LogComparison#members()]
+    /// @param lastInSync see [LogComparison#lastInSync()]
     /// @param formerIsr the replicas that may have had all committed records too
     public static BestLog of(
-            List<LogReport> candidates, List<Integer> members, List<Integer> formerIsr) {
-        var ofMembers = improve(null, candidates, members::contains);
-        var ofFormerIsr = improve(ofMembers, candidates, formerIsr::contains);
+            List<LogReport> candidates, List<Integer> lastInSync, List<Integer> formerIsr) {
+        var ofLastInSync = improve(null, candidates, lastInSync::contains);
+        var ofFormerIsr = improve(ofLastInSync, candidates, formerIsr::contains);
         var best = Objects.requireNonNull(improve(ofFormerIsr, candidates, _ -> true));
         var owners = new ArrayList<Integer>();
-        long certain = ofMembers == null ? 0 : ofMembers.endOffset();
+        long certain = ofLastInSync == null ? 0 : ofLastInSync.endOffset();
         long deletedUpTo = 0;
         for (var candidate : candidates) {
             var log = candidate.log();
             if (log.contains(best) && best.contains(log)) {
                 owners.add(candidate.nodeId());
             }
-            if (members.contains(candidate.nodeId())
+            if (lastInSync.contains(candidate.nodeId())
                     || log.equals(best)
                     || (!log.isEmpty() && best.contains(log))) {
                 certain = Math.max(certain, log.highWatermark());
@@ -46,7 +48,8 @@ public record BestLog(List<Integer> owners, long firstUncertainOffset, long dele
                 List.copyOf(owners),
                 // A transaction whose marker was lost can be aborted although it was committed.
                 Math.min(certain, best.stableOffset()),
-                Math.min(deletedUpTo, best.endOffset()));
+                Math.min(deletedUpTo, best.endOffset()),
+                best.endOffset());
     }
 
     /// Returns the latest of the selected logs that contain `base`, or `base` if none is later.

@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
 /// The candidates of a partition that have left the ISR or the ELR with a possible loss. While the
 /// partition has no leader, its replicas report their logs here.
 ///
-/// @param members the replicas that had all committed records before they may have lost the end of
-///   their logs. Nothing has been committed since
+/// @param lastInSync the replicas that had all committed records before they may have lost the end
+///   of their logs. Nothing has been committed since
 /// @param reports the answers in the current leader epoch, sorted by node ID
 /// @param isRequested whether an operator has requested an unclean election
-/// @param earlierFormer the [#formerLeadership()] of reports that have ended. After a second crash,
-///   no disk has it any more
+/// @param retainedLeadership the [#formerLeadership()] of reports that have ended. After a second
+///   crash, no disk has it any more
 @NullMarked
 public record LogComparison(
-        List<Integer> members,
+        List<Integer> lastInSync,
         List<LogReport> reports,
         boolean isRequested,
-        @Nullable FormerLeadership earlierFormer) {
-    public static LogComparison of(Collection<Integer> members) {
-        return new LogComparison(List.copyOf(members), List.of(), false, null);
+        @Nullable FormerLeadership retainedLeadership) {
+    public static LogComparison of(Collection<Integer> lastInSync) {
+        return new LogComparison(List.copyOf(lastInSync), List.of(), false, null);
     }
 
     public @Nullable LogReport reportOf(int nodeId) {
@@ -38,19 +38,20 @@ public record LogComparison(
     }
 
     /// Returns the latest leadership that a replica knew before its crash. Returns null unless a
-    /// member knows one, because the others may have crashed long before the last commit.
+    /// last in-sync replica knows one, because the others may have crashed long before the last
+    /// commit.
     public @Nullable FormerLeadership formerLeadership() {
-        FormerLeadership latest = earlierFormer;
-        boolean isKnownToMember = latest != null;
+        FormerLeadership latest = retainedLeadership;
+        boolean isKnown = latest != null;
         for (var report : reports) {
             var former = report.former();
             if (former != null) {
-                isKnownToMember |= members.contains(report.nodeId());
+                isKnown |= lastInSync.contains(report.nodeId());
                 if (latest == null || former.partitionEpoch() > latest.partitionEpoch()) {
                     latest = former;
                 }
             }
         }
-        return isKnownToMember ? latest : null;
+        return isKnown ? latest : null;
     }
 }

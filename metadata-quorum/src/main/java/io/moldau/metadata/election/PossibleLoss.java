@@ -7,11 +7,13 @@ import org.jspecify.annotations.Nullable;
 /// committed records, so some may be missing.
 ///
 /// @param firstOffset the first offset whose committed record may be missing
+/// @param endOffset the end of the elected log, from which new records get their offsets
 /// @param leaderEpoch the epoch of the elected leader
 /// @param deletedUpTo the offset below which another replica had deleted the records, so that the
 ///   leader must delete them too
 @NullMarked
-public record PossibleLoss(long firstOffset, int leaderEpoch, long deletedUpTo, long timestampMs) {
+public record PossibleLoss(
+        long firstOffset, long endOffset, int leaderEpoch, long deletedUpTo, long timestampMs) {
     /// How long the loss is listed as a problem of the cluster.
     public static final long WARNING_MS = 7 * 86_400_000L;
 
@@ -22,7 +24,8 @@ public record PossibleLoss(long firstOffset, int leaderEpoch, long deletedUpTo, 
         if (earlier != null && earlier.isRecent(timestampMs)) {
             firstOffset = Math.min(firstOffset, earlier.firstOffset);
         }
-        return new PossibleLoss(firstOffset, leaderEpoch, best.deletedUpTo(), timestampMs);
+        return new PossibleLoss(
+                firstOffset, best.endOffset(), leaderEpoch, best.deletedUpTo(), timestampMs);
     }
 
     public boolean isRecent(long nowMs) {

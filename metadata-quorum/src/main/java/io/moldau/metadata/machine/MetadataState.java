@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.OffsetTable;
+import io.moldau.metadata.OffsetsBeyondLog;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
 import io.moldau.metadata.SubmittedCommand;
@@ -45,6 +46,7 @@ public final class MetadataState {
             throw new FeatureLevelException(decision.image().featureLevel());
         }
         offsets.apply(normalized, before);
+        OffsetsBeyondLog.lower(offsets, before, decision.image());
         image = decision.image();
         return decision.outcome();
     }

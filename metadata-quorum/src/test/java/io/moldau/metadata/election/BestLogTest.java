@@ -25,20 +25,20 @@ class BestLogTest {
                 .isEqualTo(9);
     }
 
-    private static BestLog best(List<Integer> members, LogReport... logs) {
-        return BestLog.of(List.of(logs), members, List.of());
+    private static BestLog best(List<Integer> lastInSync, LogReport... logs) {
+        return BestLog.of(List.of(logs), lastInSync, List.of());
     }
 
     @Test
     void theLongestLogOfOneEpochWins() {
         assertThat(best(List.of(1, 2, 3), log(1, 10, 0, 0), log(2, 20, 0, 0), log(3, 20, 0, 0)))
-                .isEqualTo(new BestLog(List.of(2, 3), 20, 0));
+                .isEqualTo(new BestLog(List.of(2, 3), 20, 0, 20));
     }
 
     @Test
-    void anotherReplicaWinsIfItContainsTheLogsOfTheMembers() {
+    void anotherReplicaWinsIfItContainsTheLogsOfTheLastInSyncReplicas() {
         assertThat(best(List.of(2, 3), log(1, 20, 0, 0), log(2, 0), log(3, 10, 0, 0)))
-                .isEqualTo(new BestLog(List.of(1), 10, 0));
+                .isEqualTo(new BestLog(List.of(1), 10, 0, 20));
     }
 
     @Test
@@ -55,7 +55,7 @@ class BestLogTest {
     }
 
     @Test
-    void theFormerIsrDecidesIfTheMembersHaveLostTheDivergingRecords() {
+    void theFormerIsrDecidesIfTheLastInSyncReplicasHaveLostTheDivergingRecords() {
         var logs = List.of(log(1, 120, 0, 0, 1, 50), log(2, 40, 0, 0), log(3, 100, 0, 0));
 
         assertThat(BestLog.of(logs, List.of(2), List.of(2, 3)).owners()).containsExactly(3);
@@ -64,15 +64,15 @@ class BestLogTest {
     @Test
     void deletedRecordsStayDeleted() {
         assertThat(best(List.of(2), log(1, 20, 0, 0), log(2, 15, 0, 12)))
-                .isEqualTo(new BestLog(List.of(1), 15, 12));
+                .isEqualTo(new BestLog(List.of(1), 15, 12, 20));
         assertThat(best(List.of(2), log(1, 20, 0, 0), log(2, 30)))
-                .isEqualTo(new BestLog(List.of(2), 30, 30));
+                .isEqualTo(new BestLog(List.of(2), 30, 30, 30));
     }
 
     /// Node 1 has missed an earlier election, after which its offsets were used again.
     @Test
     void theStartOffsetOfAnUnrelatedLogDeletesNothing() {
         assertThat(best(List.of(2), log(1, 1000), log(2, 500, 7, 0), log(3, 900, 3, 800)))
-                .isEqualTo(new BestLog(List.of(2), 500, 0));
+                .isEqualTo(new BestLog(List.of(2), 500, 0, 500));
     }
 }

@@ -4,6 +4,7 @@ import static io.moldau.metadata.Images.after;
 import static io.moldau.metadata.PartitionImage.NO_LEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.metadata.CommittedOffsetRows;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
@@ -11,6 +12,7 @@ import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.ElectLeaders;
 import io.moldau.metadata.MetadataCommand.ElectionType;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.ClusterRecovery;
@@ -99,7 +101,7 @@ class LogComparisonTest extends ControllerFixture {
         assertThat(partition().isr()).containsExactly(first);
         assertThat(partition().comparison()).isNull();
         assertThat(partition().possibleLoss())
-                .isEqualTo(new PossibleLoss(15, partition().leaderEpoch(), 0, 1_000));
+                .isEqualTo(new PossibleLoss(15, 20, partition().leaderEpoch(), 0, 1_000));
     }
 
     @Test
@@ -238,6 +240,49 @@ class LogComparisonTest extends ControllerFixture {
         report(2, 10, null);
 
         assertThat(leaderAfter(WAIT_MS + 300)).isEqualTo(2);
+    }
+
+    @Test
+    void aLastLeaderWithoutItsLogDoesNotWaitForARemovedNode() {
+        create(Map.of("min.insync.replicas", "1"));
+        fence(2);
+        fence(3);
+        restart(1, 3);
+        apply(new MetadataCommand.UnregisterNode(2));
+
+        apply(
+                new MetadataCommand.LeaveIsr(
+                        1,
+                        Images.epoch(1, image),
+                        Images.id(99),
+                        0,
+                        partition().leaderEpoch(),
+                        true,
+                        true));
+        apply(Images.report(1, "t", new LogRange(0, 0, 0, List.of()), null, image));
+        report(3, 10, null);
+
+        assertThat(leaderAfter(WAIT_MS + 300)).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, -1, -1, 15", "14, -1, -1, 14", "20, 0, -1, 20", "20, -1, -2, 20"})
+    void onlyAnOffsetWhoseClientCannotDetectTheLossIsLowered(
+            long offset, int epoch, long expiryMs, long expected) {
+        create();
+        restart(1, 2, 3);
+        report(1, 15, BEFORE_CUT);
+        report(2, 10, BEFORE_CUT);
+        var state = new MetadataState();
+        state.restoreImage(image);
+        var stored = new OffsetAndMetadata(offset, epoch, "note", 7, expiryMs, Images.id(99));
+        state.offsetTable().restore("g", "t", Images.id(99), CommittedOffsetRows.of(0, stored));
+
+        state.apply(Images.report(3, "t", new LogRange(0, 0, 0, List.of()), BEFORE_CUT, image));
+
+        assertThat(state.offsets().get("g", "t", 0))
+                .isEqualTo(
+                        new OffsetAndMetadata(expected, epoch, "note", 7, expiryMs, Images.id(99)));
     }
 
     @Test

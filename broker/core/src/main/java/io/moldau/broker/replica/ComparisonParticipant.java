@@ -98,7 +98,7 @@ final class ComparisonParticipant {
 
     /// Deletes the records that another replica had deleted before the last comparison. The log
     /// must be open, and no role may be running on it.
-    void deleteAsOthersHave(PartitionImage image, HighWatermarkTracker highWatermark) {
+    void applyMissedDeletion(PartitionImage image, HighWatermarkTracker highWatermark) {
         var log = logHandle.log();
         long start = requiredStart(log, image);
         if (start > log.logStartOffset()) {

@@ -252,7 +252,7 @@ final class RoleManager implements RoleOwner {
                 return new ReplicaRole.Offline(image.leaderEpoch());
             }
             if (image.leader() == context.nodeId()) {
-                comparisons.deleteAsOthersHave(image, highWatermark);
+                comparisons.applyMissedDeletion(image, highWatermark);
                 TierAlignment.align(next.tier(), logHandle, highWatermark);
                 return new LeaderRole(context, logHandle, highWatermark, this, listener, image);
             }

@@ -63,7 +63,7 @@ class IsrTracker {
 
     boolean isComparisonMember(int node) {
         var comparison = image.comparison();
-        return comparison != null && comparison.members().contains(node);
+        return comparison != null && comparison.lastInSync().contains(node);
     }
 
     boolean isInElr(int node) {

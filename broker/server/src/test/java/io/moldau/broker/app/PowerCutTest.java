@@ -16,13 +16,18 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
@@ -51,8 +56,12 @@ class PowerCutTest {
                         id -> List.of(logs(id)));
         await().atMost(TIMEOUT).until(() -> nodes.areReady(3));
         createTopic(nodes.node(1), new NewTopic("orders", Map.of(0, List.of(1, 2, 3))));
+        send(values(0, RECORDS));
+    }
+
+    private void send(List<String> values) throws Exception {
         try (var producer = nodes.clients().producer()) {
-            for (var value : values(0, RECORDS)) {
+            for (var value : values) {
                 producer.send(new ProducerRecord<>("orders", value)).get();
             }
         }
@@ -157,6 +166,55 @@ class PowerCutTest {
         await().atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> !records(logs(3)).contains("record-119"));
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void groupsWhoseOffsetsAreBeyondTheLogSkipNoNewRecord() throws Exception {
+        // given
+        writeRecords(600_000);
+        var epochs =
+                Map.of(
+                        "with-epoch",
+                        Optional.of(partition().leaderEpoch()),
+                        "without-epoch",
+                        Optional.<Integer>empty());
+        epochs.forEach((group, epoch) -> {
+            try (var consumer = consumerOf(group)) {
+                consumer.commitSync(Map.of(ORDERS, new OffsetAndMetadata(RECORDS, epoch, "")));
+            }
+        });
+
+        // when
+        cutPower(10, 12, 11);
+        start(1, 2, 3);
+        awaitIsrOf(3);
+        var added = values(100, 110);
+        send(added);
+
+        // then
+        for (var group : epochs.keySet()) {
+            var received = new ArrayList<String>();
+            try (var consumer = consumerOf(group)) {
+                await().atMost(TIMEOUT)
+                        .pollInSameThread()
+                        .until(() -> {
+                            consumer.poll(Duration.ofMillis(100))
+                                    .forEach(record -> received.add(record.value()));
+                            return received.contains(added.getLast());
+                        });
+            }
+            assertThat(received).as(group).isEqualTo(added);
+        }
+    }
+
+    private KafkaConsumer<String, String> consumerOf(String group) {
+        var consumer =
+                nodes.clients()
+                        .with(Map.of("group.id", group, "enable.auto.commit", "false"))
+                        .consumer();
+        consumer.assign(List.of(ORDERS));
+        return consumer;
     }
 
     @Test

@@ -79,7 +79,8 @@ public final class CompetingCommitter {
 
     private CommitBlock commit(int partition) {
         var topicId = cluster.latestImage().topic(Scenario.TOPIC).id();
-        var rows = List.of(new PartitionCommit(partition, nextOffset(), -1, ""));
+        var rows =
+                List.of(new PartitionCommit(partition, nextOffset(), Scenario.COUNTER_EPOCH, ""));
         var topics = List.of(new TopicCommits(topicId, Scenario.TOPIC, rows));
         long nowMs = cluster.node(1).nowMs();
         return new CommitBlock(

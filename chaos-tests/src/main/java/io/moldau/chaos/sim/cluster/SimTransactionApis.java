@@ -246,7 +246,8 @@ public final class SimTransactionApis {
             Consumer<@Nullable Outcome> reply) {
         var commits =
                 IntStream.range(0, topic.partitions().size())
-                        .mapToObj(partition -> new PartitionCommit(partition, offset, -1, ""))
+                        .mapToObj(partition ->
+                                new PartitionCommit(partition, offset, Scenario.COUNTER_EPOCH, ""))
                         .toList();
         var topics = List.of(new TopicCommits(topic.id(), Scenario.TOPIC, commits));
         long nowMs = clock.wallMs();

@@ -87,7 +87,9 @@ record OffsetRequestSender(SimGroup<?> group, SimGroupMember member) {
         positions.forEach((partition, offset) -> {
             var origin =
                     new CommitOrigin(member.generation(), group.nextSerial(), member.memberId());
-            partitions.add(new PartitionCommit(partition, offset, -1, origin.metadata()));
+            partitions.add(
+                    new PartitionCommit(
+                            partition, offset, Scenario.COUNTER_EPOCH, origin.metadata()));
         });
         return new TopicCommits(topicId, Scenario.TOPIC, partitions);
     }

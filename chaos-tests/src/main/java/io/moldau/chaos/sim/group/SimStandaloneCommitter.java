@@ -68,7 +68,7 @@ public final class SimStandaloneCommitter {
 
     private void onRequest(SimGroupCoordinator coordinator) {
         var topicId = cluster.latestImage().topic(Scenario.TOPIC).id();
-        var partitions = List.of(new PartitionCommit(0, attempts, -1, ""));
+        var partitions = List.of(new PartitionCommit(0, attempts, Scenario.COUNTER_EPOCH, ""));
         var topics = List.of(new TopicCommits(topicId, Scenario.TOPIC, partitions));
         long nowMs = coordinator.node().nowMs();
         var command = new CommitOffsets(group, nowMs, -1, topics, ANY_COORDINATOR);

@@ -6,6 +6,7 @@ import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
+import io.moldau.log.EpochEnd;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 
 /// Models one partition: all records that were ever committed, and the acknowledgements that
 /// clients received.
@@ -53,6 +55,13 @@ final class CommittedRecordModel {
 
     /// The highest local start offset of any replica of a tiered partition.
     private long localStartMax;
+
+    /// The first offset whose committed record an election has removed.
+    private long firstLostOffset = Long.MAX_VALUE;
+
+    /// The epoch of the last record that the latest election has removed, and the end of the
+    /// elected log.
+    private @Nullable EpochEnd lostTail;
 
     private Uuid topicId;
     private int uncleanEpoch;
@@ -98,6 +107,8 @@ final class CommittedRecordModel {
         acknowledgedDeletionEnd = 0;
         tieredEnd = 0;
         localStartMax = 0;
+        firstLostOffset = Long.MAX_VALUE;
+        lostTail = null;
         uncleanEpoch = 0;
         awaitingUncleanLeader = false;
         acknowledged.clear();
@@ -256,6 +267,11 @@ final class CommittedRecordModel {
             if (SimRecords.isMarker(committed[at])) {
                 lostMarkers.add(new LostMarker(committed[at], tieredEnd, kept));
             }
+        }
+        lostTail = null;
+        if (kept < committedEnd) {
+            firstLostOffset = Math.min(firstLostOffset, kept);
+            lostTail = new EpochEnd(epochs[committedEnd - 1], leader.logEndOffset());
         }
         committedEnd = kept;
         requestedDeletionEnd = Math.max(requestedDeletionEnd, leader.startOffset());
@@ -477,11 +493,35 @@ final class CommittedRecordModel {
 
     // ---- responses to clients ----
 
+    /// Returns true if a response may describe another record than the one that is committed at the
+    /// offset now.
+    private boolean mayBeLost(long offset) {
+        return scenario.allowsUncleanElections()
+                || awaitingUncleanLeader
+                || offset >= firstLostOffset
+                || isUncheckable(offset);
+    }
+
+    /// Checks that a consumer that has committed the last lost record with its epoch goes back to
+    /// the first new record (KIP-320).
+    void checkLossIsDetected(ReplicaView leader) {
+        if (lostTail != null) {
+            long end =
+                    leader.log().visibleEndFor(lostTail.epoch(), leader.leaderEpoch()).endOffset();
+            require(
+                    end <= Math.max(lostTail.endOffset(), leader.logStartOffset()),
+                    "a consumer of partition %s skips the records from offset %s, because epoch %s ends at %s",
+                    partition,
+                    lostTail.endOffset(),
+                    lostTail.epoch(),
+                    end);
+        }
+    }
+
     void onAcknowledged(Uuid responseTopicId, long record, long offset) {
         boolean isCommitted =
                 offset >= 0 && offset < committedEnd && committed[(int) offset] == record;
-        boolean isExempt =
-                !responseTopicId.equals(topicId) || (!isCommitted && scenario.mayLoseCommitted());
+        boolean isExempt = !responseTopicId.equals(topicId) || (!isCommitted && mayBeLost(offset));
         if (isExempt) {
             return;
         }
@@ -536,7 +576,7 @@ final class CommittedRecordModel {
     }
 
     void onRead(Uuid responseTopicId, long offset, long record) {
-        if (!responseTopicId.equals(topicId) || scenario.mayLoseCommitted()) {
+        if (!responseTopicId.equals(topicId) || mayBeLost(offset)) {
             return;
         }
         require(
@@ -560,7 +600,7 @@ final class CommittedRecordModel {
     void onOutOfRange(Uuid responseTopicId, long offset) {
         require(
                 !responseTopicId.equals(topicId)
-                        || scenario.mayLoseCommitted()
+                        || mayBeLost(offset)
                         || offset < requestedDeletionEnd
                         || offset > committedEnd,
                 "a fetch at offset %s of partition %s was out of range, but offsets %s to %s exist",

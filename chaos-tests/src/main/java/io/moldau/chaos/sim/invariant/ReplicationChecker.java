@@ -533,6 +533,11 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         models.get(partition).checkExactlyOnce();
     }
 
+    /// Checks that consumers with leader epochs skip no record after the last loss.
+    public void checkLossIsDetected(ReplicaView leader) {
+        model(leader).checkLossIsDetected(leader);
+    }
+
     /// Checks that the log on disk contains the records that were written to it.
     public void checkDisk(ReplicaView replica) {
         var mismatch = replica.diskMismatch();

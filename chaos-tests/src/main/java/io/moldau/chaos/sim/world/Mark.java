@@ -38,6 +38,8 @@ public enum Mark {
     ELECTION_COMPARES_RECORDS,
     /// After a power cut, a leader is elected although a replica has not answered.
     ELECTION_OMITS_ABSENT_REPLICA,
+    /// A group has committed an offset among the records that an election loses.
+    COMMITTED_OFFSET_IS_BEYOND_LOG,
     /// A compacted log is checked after an unclean election.
     COMPACTION_AFTER_UNCLEAN_ELECTION,
     /// A transactional batch is rejected because its partition was not added in time.

@@ -45,6 +45,11 @@ public record Scenario(
     public static final String COMPACTED_TOPIC = "table";
 
     public static final String OFFSETS_TOPIC = "__consumer_offsets";
+
+    /// The leader epoch of the commits whose offsets are counters. Without one, an election would
+    /// lower them to the end of the log.
+    public static final int COUNTER_EPOCH = 0;
+
     public static final String TRANSACTIONS_TOPIC = "__transaction_state";
 
     private static final long TICK_MS = 50;

@@ -31,6 +31,7 @@ import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
+import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.machine.MetadataState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -159,7 +160,7 @@ class BalancerDecisionsTest {
     }
 
     @Test
-    void aPartitionWhoseOnlyReplicaLosesItsDiskDuringAMoveElectsALeader() {
+    void theReceiverLeadsIfAnOnlyReplicaLosesItsDiskDuringAMove() {
         var image = after(move(0, 2), after(orders(false, 1), finalized(registered())));
         image = after(Images.fence(1, image), image);
         var node = Images.node(1, 99, null);
@@ -178,12 +179,13 @@ class BalancerDecisionsTest {
                                 false),
                         image);
         image = after(Images.unfence(1, image), image);
-        var replicas = image.partition("orders", 0).replicas();
         image =
-                Images.afterReports(
-                        "orders", image, replicas.stream().mapToInt(id -> id).toArray());
+                after(
+                        Images.report(1, "orders", new LogRange(0, 0, 0, List.of()), null, image),
+                        image);
+        image = Images.afterReports("orders", image, 2);
 
-        assertThat(image.partition("orders", 0).isr()).hasSize(1).isSubsetOf(replicas);
+        assertThat(image.partition("orders", 0).leader()).isEqualTo(2);
     }
 
     @Test
