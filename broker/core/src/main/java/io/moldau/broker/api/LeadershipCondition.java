@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
-/// Delays a response until a condition on partitions and nodes holds, or a time has passed.
+/// Delays a response until a condition on partitions and nodes holds, a time has passed, or the
+/// client has left.
 @NullMarked
 public final class LeadershipCondition {
     /// A change of the metadata ends the wait at once, but no event reports that a node has
@@ -19,6 +20,7 @@ public final class LeadershipCondition {
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
     private final AtomicBoolean isCheckQueued = new AtomicBoolean();
     private long remainingMs;
+    private boolean watchesConnection;
 
     private LeadershipCondition(
             MetadataAccess metadata,
@@ -77,6 +79,7 @@ public final class LeadershipCondition {
     }
 
     private void onTimer() {
+
         if (remainingMs <= 0) {
             done.complete(true);
         }
@@ -85,6 +88,10 @@ public final class LeadershipCondition {
     }
 
     private void check() {
+        if (!watchesConnection) {
+            watchesConnection = true;
+            var _ = done.thenRun(connection.onEnd(() -> done.complete(true)));
+        }
         if (!done.isDone() && condition.getAsBoolean()) {
             done.complete(true);
         }

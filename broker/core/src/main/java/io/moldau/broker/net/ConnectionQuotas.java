@@ -162,7 +162,11 @@ final class ConnectionQuotas {
             if (accepting != mustPauseAccepting() || !server.isRegistered()) {
                 return;
             }
-            server.eventLoop().execute(() -> server.config().setAutoRead(!mustPauseAccepting()));
+            server.eventLoop()
+                    .execute(() -> {
+                        server.config().setAutoRead(!mustPauseAccepting());
+                        updateAccepting(); // Another thread may just have seen the old value.
+                    });
             if (mustPauseAccepting() && !throttled) {
                 REJECTIONS
                         .event()

@@ -67,6 +67,16 @@ class LeaderElectionWaitTest {
     }
 
     @Test
+    void theWaitEndsWhenTheClientHasLeft() {
+        var waiting = lookUp("led");
+
+        connection.end();
+
+        assertThat(waiting).isCompleted();
+        assertThat(listeners).isEmpty();
+    }
+
+    @Test
     void aNewImageEndsTheWaitWithoutATimer() {
         // given
         var waiting = lookUp("led");

@@ -30,6 +30,15 @@ public final class TestConnection implements ClientConnection {
         due.forEach(Runnable::run);
     }
 
+    /// Notifies the handlers that the client has left.
+    public void end() {
+        List<Runnable> listeners;
+        synchronized (closeListeners) {
+            listeners = List.copyOf(closeListeners);
+        }
+        listeners.forEach(Runnable::run);
+    }
+
     public boolean isClosed() {
         return closed;
     }
