@@ -62,9 +62,9 @@ public final class PartitionTier {
     public boolean isStartPending(PartitionLog log) {
         var state = state();
         long start = startOffset(log);
-        return start > (state == null ? 0 : state.getStartOffset())
-                && replica.followersLowWatermark() < start
-                && replica.hasFormerObjects();
+        return replica.hasTieringJustEnded()
+                && start > (state == null ? 0 : state.getStartOffset())
+                && replica.followersLowWatermark() < start;
     }
 
     /// Returns the leader epoch of the record at [#startOffset], or `orElse` if there is none.

@@ -25,7 +25,6 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.machine.MetadataMachine;
-import io.moldau.proto.tiering.TieredLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -228,15 +227,6 @@ public final class ReplicationService implements AutoCloseable {
         @Override
         public void reportLog(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {
             logReporter.report(partition, log, hasBeenInSync);
-        }
-
-        @Override
-        public boolean hasFormerObjects(Uuid topicId, @Nullable TieredLog tier) {
-            var image = metadata.image();
-            var tiered = image.tieredLogs().topics().get(topicId);
-            // A replica can learn of a change before this image has it.
-            return (tiered != null && (tier == null || tier.getGeneration() != tiered.generation()))
-                    || image.tieredLogs().hasDroppedObjects(topicId.toString(), image.clusterId());
         }
 
         @Override

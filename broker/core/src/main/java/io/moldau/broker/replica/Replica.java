@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// This node's replica of a partition: its log, its role and its high watermark. Confined to the
 /// replica's shard thread, except where noted.
 public final class Replica {
+    private static final long NEVER = Long.MIN_VALUE;
+
     private final ReplicaContext context;
     private final ReplicaListener listener;
     private final ReplicaLogHandle logHandle;
     private final HighWatermarkTracker highWatermark;
     private final RoleManager roleManager;
+    private volatile long tieringEndedAtMs = NEVER;
 
     /// @param config supplies the current log config
     /// @param view the initial metadata
@@ -251,9 +254,12 @@ public final class Replica {
                 : logHandle.durableStartOffset();
     }
 
-    /// See [ReplicationPeers#hasFormerObjects].
-    public boolean hasFormerObjects() {
-        return context.peers().hasFormerObjects(context.topicId(), tier());
+    /// Returns true from the end of tiered storage until a follower that has not noticed it would
+    /// have left the ISR.
+    public boolean hasTieringJustEnded() {
+        return tieringEndedAtMs != NEVER
+                && (context.nowMs() - tieringEndedAtMs) / 2
+                        < context.peers().settings().lagTimeMaxMs();
     }
 
     /// Like [#lowWatermark()], without this replica; [Long#MAX_VALUE] if no other one counts.
@@ -290,6 +296,11 @@ public final class Replica {
 
     /// Stores new metadata, which [#applyMetadata()] applies later. May be called from any thread.
     public void updateView(PartitionView next) {
+        var tier = tier();
+        if (tier != null
+                && (next.tier() == null || next.tier().getGeneration() != tier.getGeneration())) {
+            tieringEndedAtMs = context.nowMs();
+        }
         roleManager.updateView(next);
     }
 

@@ -9,10 +9,8 @@ import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.election.LogRange;
-import io.moldau.proto.tiering.TieredLog;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /// The operations that replicas need from the rest of the cluster.
 public interface ReplicationPeers {
@@ -44,12 +42,6 @@ public interface ReplicationPeers {
     ///
     /// @param hasBeenInSync whether the replica has been in the ISR since the node started
     default void reportLog(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {}
-
-    /// Returns true if the topic has objects that belong to another period of tiered storage than
-    /// `tier`, which is so for some minutes after tiered storage was disabled.
-    default boolean hasFormerObjects(Uuid topicId, @Nullable TieredLog tier) {
-        return false;
-    }
 
     ReplicationSettings settings();
 

@@ -38,7 +38,9 @@ class TieredDeletionTest {
 
     @BeforeEach
     void uploadAndDeleteOnTheLeader() {
-        cluster = new ReplicationTestCluster(root, ReplicationSettings.DEFAULT);
+        cluster =
+                new ReplicationTestCluster(
+                        root, ReplicationSettings.DEFAULT.withLagTimeMaxMs(3_600_000));
         leader = cluster.start(1);
         follower = cluster.start(2);
         commit(

@@ -389,11 +389,19 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             return topic;
         }
 
+        /// Java consumers before 2.3 throw an exception for the error of KIP-392.
+        private Errors errorOf(FetchItem item) {
+            return item.error() == Errors.OFFSET_NOT_AVAILABLE
+                            && context.apiVersion() < FIRST_WITH_RACKS
+                    ? Errors.NOT_LEADER_OR_FOLLOWER
+                    : item.error();
+        }
+
         private PartitionData partitionOf(FetchTarget target, FetchItem item, BaseRecords records) {
             var data =
                     new PartitionData()
                             .setPartitionIndex(target.partition())
-                            .setErrorCode(item.error().code())
+                            .setErrorCode(errorOf(item).code())
                             .setHighWatermark(item.highWatermark())
                             .setLastStableOffset(item.lastStableOffset())
                             .setLogStartOffset(item.logStartOffset())

@@ -163,19 +163,22 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
             Partition partition, ListOffsetsPartition query, boolean committedOnly) {
         return partition.query(
                 log -> {
-                    if ((needsHighWatermark(query.timestamp())
-                                    && !partition.isHighWatermarkCurrent())
-                            || (query.timestamp() != ListOffsetsRequest.LATEST_TIMESTAMP
-                                    && partition.tier().isStartPending(log))) {
+                    if (needsHighWatermark(query.timestamp())
+                            && !partition.isHighWatermarkCurrent()) {
                         return CompletableFuture.completedFuture(
                                 partitionError(query, Errors.OFFSET_NOT_AVAILABLE));
                     }
                     long highWatermark = partition.highWatermark();
                     long end = committedOnly ? log.lastStableOffset(highWatermark) : highWatermark;
+                    long pendingStart =
+                            query.timestamp() != ListOffsetsRequest.LATEST_TIMESTAMP
+                                            && partition.tier().isStartPending(log)
+                                    ? partition.tier().startOffset(log)
+                                    : -1;
                     return offsetFor(partition, log, end, query.timestamp())
                             .handle((found, failure) ->
                                     failure == null
-                                            ? result(query, found)
+                                            ? result(query, found, pendingStart)
                                             : partitionError(
                                                     query, PartitionTier.errorOf(failure)));
                 },
@@ -183,8 +186,13 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
                         partitionError(query, Errors.KAFKA_STORAGE_ERROR)));
     }
 
+    /// @param pendingStart the start offset if [PartitionTier#isStartPending], otherwise -1
     private static ListOffsetsPartitionResponse result(
-            ListOffsetsPartition query, Optional<TimestampOffset> found) {
+            ListOffsetsPartition query, Optional<TimestampOffset> found, long pendingStart) {
+        if (found.isPresent() && found.get().offset() == pendingStart) {
+            // Some admin clients do not retry OFFSET_NOT_AVAILABLE.
+            return partitionError(query, Errors.LEADER_NOT_AVAILABLE);
+        }
         var result = new ListOffsetsPartitionResponse().setPartitionIndex(query.partitionIndex());
         found.ifPresent(match ->
                 result.setOffset(match.offset())

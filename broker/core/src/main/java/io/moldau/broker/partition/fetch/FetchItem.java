@@ -210,7 +210,7 @@ public final class FetchItem {
             return;
         }
         if (fetchOffset < logStartOffset && partition.tier().isStartPending(log)) {
-            fail(Errors.OFFSET_NOT_AVAILABLE, leadership);
+            failForStore(Errors.OFFSET_NOT_AVAILABLE, leadership);
             return;
         }
         if (fetchOffset < logStartOffset) {

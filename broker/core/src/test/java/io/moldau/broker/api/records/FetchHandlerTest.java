@@ -421,6 +421,16 @@ class FetchHandlerTest {
                 .isEqualTo(Errors.OFFSET_NOT_AVAILABLE.code());
     }
 
+    @Test
+    void anOldConsumerGetsAnErrorThatItRetriesForAnUnavailableOffset() {
+        fixture.createTopic("__consumer_offsets", 1);
+        fixture.replicaManager().setOffsetsTopic(copy(_ -> false));
+
+        var response = join(start((short) 10, request(0, "__consumer_offsets", 0)));
+
+        assertThat(only(response).errorCode()).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER.code());
+    }
+
     private void append(String topic, int index, String... values) {
         var partition = fixture.partition(topic, index);
         var done = new CompletableFuture<Void>();
