@@ -5,9 +5,9 @@ import org.jspecify.annotations.NullMarked;
 /// Lowers the committed offsets that an election has left beyond the end of their logs. New records
 /// take the offsets of the lost ones, and a group would skip them.
 ///
-/// An offset with a leader epoch stays, because its client detects the truncation and may want to
-/// report it (KIP-320). So does one that a link has copied, because the link copies the same
-/// records again.
+/// A leader epoch in the commit does not prevent that, because librdkafka does not validate it. The
+/// epoch stays, so that a client that does can find an earlier divergence (KIP-320). An offset that
+/// a link has copied is not lowered, because the link copies the same records again.
 @NullMarked
 public final class OffsetsBeyondLog {
     private OffsetsBeyondLog() {}
@@ -31,6 +31,7 @@ public final class OffsetsBeyondLog {
                                 table,
                                 topic,
                                 i,
+                                loss.leaderEpoch(),
                                 Math.max(loss.endOffset(), tier == null ? 0 : tier.getEndOffset()));
                     }
                 }
@@ -38,12 +39,13 @@ public final class OffsetsBeyondLog {
         }
     }
 
-    private static void lower(OffsetTable table, TopicImage topic, int partition, long endOffset) {
+    private static void lower(
+            OffsetTable table, TopicImage topic, int partition, int leaderEpoch, long endOffset) {
         for (var offsets : table.offsetsFor(topic.name())) {
             var committed = offsets.get(partition);
             if (committed != null
                     && committed.offset() > endOffset
-                    && committed.leaderEpoch() < 0
+                    && committed.leaderEpoch() < leaderEpoch
                     && !committed.isCopied()) {
                 table.restore(
                         offsets.group(),

@@ -266,8 +266,14 @@ class LogComparisonTest extends ControllerFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"20, -1, -1, 15", "14, -1, -1, 14", "20, 0, -1, 20", "20, -1, -2, 20"})
-    void onlyAnOffsetWhoseClientCannotDetectTheLossIsLowered(
+    @CsvSource({
+        "20, -1, -1, 15",
+        "14, -1, -1, 14",
+        "20, 0, -1, 15",
+        "20, 99, -1, 20",
+        "20, -1, -2, 20"
+    })
+    void anOffsetAmongTheLostRecordsIsLoweredUnlessALinkHasCopiedIt(
             long offset, int epoch, long expiryMs, long expected) {
         create();
         restart(1, 2, 3);

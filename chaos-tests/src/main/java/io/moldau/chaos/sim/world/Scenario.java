@@ -46,9 +46,9 @@ public record Scenario(
 
     public static final String OFFSETS_TOPIC = "__consumer_offsets";
 
-    /// The leader epoch of the commits whose offsets are counters. Without one, an election would
-    /// lower them to the end of the log.
-    public static final int COUNTER_EPOCH = 0;
+    /// The leader epoch of the commits whose offsets are counters. An election lowers the offsets
+    /// of earlier epochs to the end of the log.
+    public static final int COUNTER_EPOCH = Integer.MAX_VALUE;
 
     public static final String TRANSACTIONS_TOPIC = "__transaction_state";
 
