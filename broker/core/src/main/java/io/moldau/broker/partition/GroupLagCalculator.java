@@ -225,7 +225,7 @@ public final class GroupLagCalculator {
         var partition = position.partition;
         var range =
                 partition.isHighWatermarkCurrent() && !partition.awaitsRecovery()
-                        ? partition.knownRange()
+                        ? KnownRange.of(partition)
                         : null;
         return range == null
                 ? null

@@ -4,16 +4,10 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.partition.append.AppendGate;
 import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.broker.partition.append.AppendTarget;
-import io.moldau.broker.partition.append.AppendsAwaitingLeadership;
-import io.moldau.broker.partition.append.LeaderAppender;
-import io.moldau.broker.partition.append.LinkWriteCheck;
-import io.moldau.broker.partition.append.PendingCut;
-import io.moldau.broker.partition.append.TransactionAppender;
 import io.moldau.broker.replica.LogRemoval;
 import io.moldau.broker.replica.PartitionView;
 import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
-import io.moldau.broker.replica.ReplicaListener;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.storage.LogHandOver;
 import io.moldau.broker.storage.LogManager;
@@ -23,7 +17,6 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchPolicy;
-import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
@@ -31,13 +24,11 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.tier.TieredLogs;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -46,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A partition that has a replica on this node.
+/// A partition that has a replica on this node. Routes each operation to the shard, delays it until
+/// the log is ready, and passes it to one of the [ReplicaComponents].
 ///
 /// All state except the identity and the leadership is confined to one shard thread. The log is
 /// opened on first use, so an idle partition costs only a few small objects.
@@ -66,18 +58,10 @@ public final class Partition implements MovableLog, AppendTarget {
     private final TopicTraffic traffic;
     private final Supplier<LogConfig> config;
     private final Replica replica;
-    private final DelayedFetches delayedFetches;
+    private final ReplicaComponents components;
+    private final PartitionRequests requests;
     private final PartitionIndexEntry indexEntry;
-    private final TransactionAppender transactionAppender;
-    private final LinkWriteCheck linkCheck;
-    private final LeaderAppender appender;
-    private final PartitionTier tier;
-    private final PartitionRetention retention;
-    private final RecordDeleter recordDeleter;
-    private final AppendsAwaitingLeadership awaitingLeadership;
-    private List<Runnable> observers = List.of();
     private @Nullable RemoteTimestamps remoteTimestamps;
-    private final PendingCut pendingCut = new PendingCut();
     private final PartitionMove<Partition> move;
 
     Partition(
@@ -96,31 +80,27 @@ public final class Partition implements MovableLog, AppendTarget {
                         (subset, isMember) -> index.set(subset, this, isMember),
                         context.shard(),
                         config);
-        this.delayedFetches = new DelayedFetches(context.shard());
         this.logManager = logManager;
         this.traffic = traffic;
         this.config = config;
-        this.replica = new Replica(context, logManager, config, new DelayedRequestNotifier(), view);
-        this.transactionAppender = new TransactionAppender(context, replica, image, pendingCut);
-        this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
-        this.appender = new LeaderAppender(context, replica, transactionAppender, linkCheck);
-        this.tier = new PartitionTier(replica, remoteLogs);
-        this.recordDeleter = new RecordDeleter(context, replica, linkCheck, tier, pendingCut);
-        this.retention =
-                new PartitionRetention(
+        this.components =
+                new ReplicaComponents(
                         context,
-                        replica,
-                        linkCheck,
-                        tier,
-                        recordDeleter,
-                        new DeletionLimit(context, remoteLogs, this::onTierChanged));
+                        listener -> new Replica(context, logManager, config, listener, view),
+                        image,
+                        remoteLogs,
+                        indexEntry,
+                        traffic,
+                        this::append,
+                        this::onTierChanged);
+        this.replica = components.replica;
+        this.requests = components.requests;
         this.move =
                 new PartitionMove<>(
                         this,
                         replica,
                         context.shard().fileReader() != null,
                         moved -> onMoved(moved, onMoved));
-        this.awaitingLeadership = new AppendsAwaitingLeadership(context, replica, this::notLeader);
     }
 
     @Override
@@ -145,19 +125,19 @@ public final class Partition implements MovableLog, AppendTarget {
 
     /// Returns the view of the whole log, including the records that only the object store has.
     public PartitionTier tier() {
-        return tier;
+        return components.tier;
     }
 
     RemoteTimestamps remoteTimestamps() {
         if (remoteTimestamps == null) {
-            remoteTimestamps = new RemoteTimestamps(tier, shard());
+            remoteTimestamps = new RemoteTimestamps(tier(), shard());
         }
         return remoteTimestamps;
     }
 
     /// Returns true if only a cluster link may change the log, so that retention does not apply.
     public boolean isLinkCopy() {
-        return linkCheck.isCopy();
+        return components.linkCheck.isCopy();
     }
 
     /// Returns the topic's produce and fetch counters. May be called from any thread.
@@ -279,38 +259,15 @@ public final class Partition implements MovableLog, AppendTarget {
         return replica.logHandle().isOpen() ? log() : null;
     }
 
-    /// Returns the offsets that consumers can read, or null if only the disk knows them. Must run
-    /// on the shard thread.
-    LogDirectory.@Nullable OffsetRange knownRange() {
-        var log = openLog();
-        if (log != null) {
-            return rangeOf(log);
-        }
-        var directory = logManager.directoryOf(name());
-        var logs = directory == null ? null : directory.logs();
-        if (logs == null) {
-            return null;
-        }
-        var stored = leadership().replicas().size() > 1 ? null : logs.checkpointedRange(name());
-        if (stored != null) {
-            return new LogDirectory.OffsetRange(
-                    TieredLogs.startOffset(tier.state(), stored.start()), stored.end());
-        }
-        // Checked last, because another thread may load the log at any time.
-        return logs.isLoaded(name())
-                ? this.<LogDirectory.@Nullable OffsetRange>query(this::rangeOf, null)
-                : null;
-    }
-
-    private LogDirectory.OffsetRange rangeOf(PartitionLog log) {
-        return new LogDirectory.OffsetRange(tier.startOffset(log), highWatermark());
+    @Nullable DataDir directory() {
+        return logManager.directoryOf(name());
     }
 
     /// Returns the start offset that clients see, or -1 while the log is not open. Must run on the
     /// shard thread.
     long logStartOffset() {
         long local = replica.logHandle().logStartOffset();
-        return local < 0 ? local : TieredLogs.startOffset(tier.state(), local);
+        return local < 0 ? local : TieredLogs.startOffset(tier().state(), local);
     }
 
     /// Returns the offset below which records are committed and readable. Must run on the shard
@@ -328,7 +285,7 @@ public final class Partition implements MovableLog, AppendTarget {
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed. Must run on the shard thread.
     public boolean isHighWatermarkCurrent() {
-        return replica.isHighWatermarkCurrent() && !tier.isAdopting();
+        return replica.isHighWatermarkCurrent() && !tier().isAdopting();
     }
 
     @Override
@@ -344,15 +301,9 @@ public final class Partition implements MovableLog, AppendTarget {
     public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (mustWaitForLog()) {
             whenReady(() -> append(records, options, callback));
-            return;
+        } else {
+            requests.append(records, options, callback);
         }
-        if (!replica.isLeader()) {
-            if (!awaitingLeadership.tryHold(records, options, callback)) {
-                callback.accept(notLeader());
-            }
-            return;
-        }
-        appender.append(records, options, callback);
     }
 
     /// Records a transactional batch that was rejected before it reached this partition. May be
@@ -363,7 +314,8 @@ public final class Partition implements MovableLog, AppendTarget {
                         whenReady(() -> {
                             var successor = successor();
                             if (successor == null) {
-                                transactionAppender.onRejected(producer, sequence, transactionV2);
+                                components.transactionAppender.onRejected(
+                                        producer, sequence, transactionV2);
                             } else {
                                 successor.onUnverified(producer, sequence, transactionV2);
                             }
@@ -381,18 +333,16 @@ public final class Partition implements MovableLog, AppendTarget {
             DecidedTransaction decided, int coordinatorEpoch, Consumer<AppendResult> callback) {
         if (mustWaitForLog()) {
             whenReady(() -> writeMarker(decided, coordinatorEpoch, callback));
-        } else if (replica.isLeader()) {
-            appender.writeMarker(decided, coordinatorEpoch, callback);
         } else {
-            callback.accept(notLeader());
+            requests.writeMarker(decided, coordinatorEpoch, callback);
         }
     }
 
     /// Ends the transactions that are open in the log but absent from the metadata; see
     /// [TransactionAppender#endOrphans]. Does not open the log. Must run on the shard thread.
     public void endOrphanedTransactions() {
-        if (replica.logHandle().isOpen() && replica.isLeader() && !linkCheck.isCopy()) {
-            var _ = query(_ -> transactionAppender.endOrphans(), 0);
+        if (replica.logHandle().isOpen() && replica.isLeader() && !isLinkCopy()) {
+            var _ = query(_ -> components.transactionAppender.endOrphans(), 0);
         }
         var log = openLog();
         indexEntry.setUncheckedTransactions(
@@ -415,34 +365,34 @@ public final class Partition implements MovableLog, AppendTarget {
 
     /// See [TransactionAppender#mayHaveOpenTransaction].
     public boolean mayHaveOpenTransaction(PartitionLog log) {
-        return transactionAppender.mayHaveOpenTransaction(log);
+        return components.transactionAppender.mayHaveOpenTransaction(log);
     }
 
     /// Notifies `waiter` of new records until it is done. Must run on the shard thread.
     public void addWaiter(FetchWaiter waiter) {
-        delayedFetches.add(waiter);
+        requests.addWaiter(waiter);
     }
 
     /// Runs `cut` on the shard, before any change of the log that depends on later metadata. Must
     /// be called by the thread that applies metadata.
     public void cut(Runnable cut) {
-        pendingCut.set(cut);
-        shard().offer(() -> replica.logHandle().whenAttached(pendingCut::run));
+        components.pendingCut.set(cut);
+        shard().offer(() -> replica.logHandle().whenAttached(components.pendingCut::run));
     }
 
     /// Calls `observer` whenever records are committed, the role changes or the log fails. It must
     /// only submit a task. Must run on the shard thread.
     public void addObserver(Runnable observer) {
-        observers = Stream.concat(observers.stream(), Stream.of(observer)).toList();
+        requests.addObserver(observer);
     }
 
     public void removeObserver(Runnable observer) {
-        observers = observers.stream().filter(other -> !other.equals(observer)).toList();
+        requests.removeObserver(observer);
     }
 
     /// Returns the handler of DeleteRecords. Must run on the shard thread.
     public RecordDeleter recordDeleter() {
-        return recordDeleter;
+        return components.recordDeleter;
     }
 
     @Override
@@ -468,7 +418,7 @@ public final class Partition implements MovableLog, AppendTarget {
     }
 
     private boolean maintain(boolean mayRoll) {
-        return !awaitsRecovery() && query(log -> retention.apply(log, mayRoll), false);
+        return !awaitsRecovery() && query(log -> components.retention.apply(log, mayRoll), false);
     }
 
     @Override
@@ -495,7 +445,7 @@ public final class Partition implements MovableLog, AppendTarget {
         indexEntry.onLogOpened(moved, isCorrupt());
         replace.accept(this);
         if (successor() == null) {
-            replica.onDiskStateChanged(logManager.directoryOf(name()));
+            replica.onDiskStateChanged(directory());
         }
     }
 
@@ -503,10 +453,9 @@ public final class Partition implements MovableLog, AppendTarget {
     /// get a retriable error.
     void handOver(Partition next) {
         indexEntry.remove();
-        next.transactionAppender.inherit(transactionAppender);
+        next.components.transactionAppender.inherit(components.transactionAppender);
         move.handOver(next.move);
-        failDelayedRequests(notLeader());
-        recordDeleter.failAll(Errors.NOT_LEADER_OR_FOLLOWER);
+        requests.failAsNotLeader(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
     /// Returns the instance that has taken over the log, if any. The observers are called when that
@@ -526,8 +475,7 @@ public final class Partition implements MovableLog, AppendTarget {
     CompletableFuture<?> delete(LogRemoval removal) {
         indexEntry.remove();
         replica.stop();
-        failDelayedRequests(notLeader());
-        recordDeleter.failAll(Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        requests.failAsNotLeader(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         return replica.delete(removal)
                 .exceptionally(failure -> {
                     LOGGER.atWarn()
@@ -543,115 +491,10 @@ public final class Partition implements MovableLog, AppendTarget {
         replica.logHandle()
                 .whenAttached(() -> {
                     // The log may have been moved meanwhile.
-                    if (directory.equals(logManager.directoryOf(name()))) {
+                    if (directory.equals(directory())) {
                         replica.onDiskStateChanged(directory);
                     }
                 });
-    }
-
-    private void failDelayedRequests(AppendResult errorResult) {
-        appender.failAll(errorResult);
-        awaitingLeadership.failAll(errorResult);
-        observers.forEach(Runnable::run);
-        delayedFetches.wakeAll();
-    }
-
-    /// Returns `NOT_LEADER_OR_FOLLOWER`, or a storage error if this node is the elected leader but
-    /// its log is unusable.
-    private AppendResult notLeader() {
-        return replica.isOfflineLeader()
-                ? LeaderAppender.storageFailure(
-                        "the log of %s is currently unavailable".formatted(name()))
-                : AppendResult.Rejected.of(
-                        Errors.NOT_LEADER_OR_FOLLOWER,
-                        "node %s is not the leader of %s".formatted(context.nodeId(), name()));
-    }
-
-    /// Forwards replica events to the delayed requests.
-    private final class DelayedRequestNotifier implements ReplicaListener {
-        @Override
-        public void onRoleChanged(boolean wasLeader) {
-            observers.forEach(Runnable::run);
-            if (wasLeader && !replica.isLeader()) {
-                awaitingLeadership.onLeadershipLost();
-                failDelayedRequests(notLeader());
-                recordDeleter.failAll(Errors.NOT_LEADER_OR_FOLLOWER);
-            } else if (!wasLeader) {
-                delayedFetches.wakeAll(); // They were sent under different leadership.
-            } else {
-                recordDeleter.onFollowersChanged();
-            }
-        }
-
-        @Override
-        public void onRoleStarted() {
-            if (replica.isLeader()) {
-                indexEntry.setUncheckedTransactions(true);
-                awaitingLeadership.appendAll(Partition.this::append);
-            }
-        }
-
-        @Override
-        public void onCommitted(long previousOffset, long offset) {
-            long bytes = appender.commitBytes(previousOffset, offset);
-            delayedFetches.notifyReadable(
-                    Math.clamp(bytes, 1, Integer.MAX_VALUE),
-                    delayedFetches.anyReadCommitted() ? log().lastStableOffset(offset) : offset);
-            appender.onCommitted(offset);
-            observers.forEach(Runnable::run);
-        }
-
-        @Override
-        public void onFlushed() {
-            appender.onFlushed();
-        }
-
-        @Override
-        public void onBytesAppended(int bytes) {
-            appender.onBytesAppended(bytes);
-            if (replica.isFollower()) {
-                traffic.receivedFromLeader(bytes);
-            } else {
-                indexEntry.setUncheckedTransactions(true);
-            }
-        }
-
-        @Override
-        public void onBytesSent(int bytes) {
-            traffic.sentToFollower(bytes);
-        }
-
-        @Override
-        public long onLeaderStartAdvanced(long offset) {
-            return retention.allowedStart(offset);
-        }
-
-        @Override
-        public void onUnderMinIsr() {
-            appender.failUncommitted();
-        }
-
-        @Override
-        public void onFollowersChanged() {
-            recordDeleter.onFollowersChanged();
-        }
-
-        @Override
-        public void onLogOpened(PartitionLog log) {
-            indexEntry.onLogOpened(log, isCorrupt());
-        }
-
-        @Override
-        public void onLogCorrupted() {
-            indexEntry.onCorrupted();
-        }
-
-        @Override
-        public void onLogFailed(String reason) {
-            appender.onLogFailed();
-            failDelayedRequests(LeaderAppender.storageFailure(reason));
-            recordDeleter.failAll(Errors.KAFKA_STORAGE_ERROR);
-        }
     }
 
     @Override
