@@ -119,5 +119,6 @@ final class FaultInjectedNode implements AutoCloseable {
     @Override
     public void close() {
         nodes.stop(1);
+        nodes.close();
     }
 }

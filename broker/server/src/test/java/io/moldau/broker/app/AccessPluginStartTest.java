@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.setting.InvalidSettingException;
-import io.moldau.env.Clock;
 import io.moldau.testing.TestClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,8 +49,7 @@ class AccessPluginStartTest {
     }
 
     private BrokerNode start(Map<String, String> settings) {
-        return BrokerNode.start(
-                plugins.config(testDirectory.resolve("data"), settings), Clock.system());
+        return InProcessNodes.startNode(plugins.settings(testDirectory.resolve("data"), settings));
     }
 
     @ParameterizedTest
@@ -79,11 +77,12 @@ class AccessPluginStartTest {
         for (var name : List.of("Unloadable.class", "ExampleAuthorizer.class")) {
             Files.copy(plugins.classes().resolve("example").resolve(name), example.resolve(name));
         }
-        var config =
+        var settings =
                 new ExamplePlugins(example.getParent())
-                        .config(
+                        .settings(
                                 testDirectory.resolve("data"),
                                 Map.of("authorizer.class.name", "example.Unloadable"));
+        var config = InProcessNodes.config(settings);
 
         assertThatThrownBy(() -> AccessSettingsValidator.validate(config))
                 .isInstanceOf(InvalidSettingException.class)

@@ -6,7 +6,6 @@ import static io.moldau.broker.app.ExamplePlugins.TOPIC_POLICY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.env.Clock;
 import io.moldau.testing.TestClients;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -95,9 +94,7 @@ class AccessPluginsTest {
                         "access.plugin.timeout.ms", "3000",
                         "num.network.threads", "1",
                         "super.users", "User:bob");
-        node =
-                BrokerNode.start(
-                        plugins.config(directory.resolve("data"), settings), Clock.system());
+        node = InProcessNodes.startNode(plugins.settings(directory.resolve("data"), settings));
         root = Admin.create(as("root"));
         alice = Admin.create(as("alice"));
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.setting.InvalidSettingException;
-import io.moldau.env.Clock;
 import io.moldau.testing.TestClients;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -96,7 +95,7 @@ class ConsumerGroupClientsTest {
         settings.put("group.consumer.heartbeat.interval.ms", "100");
         settings.put("group.consumer.min.heartbeat.interval.ms", "100");
         settings.put("group.consumer.assignment.interval.ms", "0");
-        return BrokerNode.start(plugins.config(directory.resolve(name), settings), Clock.system());
+        return InProcessNodes.startNode(plugins.settings(directory.resolve(name), settings));
     }
 
     private static Map<String, Object> as(BrokerNode broker, String user) {
@@ -427,9 +426,10 @@ class ConsumerGroupClientsTest {
     @Test
     void aCustomServerAssignorStopsTheStartByName() {
         assertThatThrownBy(() ->
-                        plugins.config(
-                                directory,
-                                Map.of("group.consumer.assignors", "uniform,example.Own")))
+                        InProcessNodes.config(
+                                plugins.settings(
+                                        directory,
+                                        Map.of("group.consumer.assignors", "uniform,example.Own"))))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContainingAll("group.consumer.assignors", "example.Own");
     }

@@ -2,8 +2,6 @@ package io.moldau.broker.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.setting.Plugins;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,7 +55,7 @@ record ExamplePlugins(Path classes) {
     }
 
     /// Returns the settings of a node with a SASL listener for the users root, alice and bob.
-    BrokerConfig config(Path data, Map<String, String> overrides) {
+    Map<String, String> settings(Path data, Map<String, String> overrides) {
         var settings = new HashMap<String, String>();
         settings.put("plugin.path", classes.toString());
         settings.put("listeners", "SASL_PLAINTEXT://127.0.0.1:0");
@@ -68,13 +66,11 @@ record ExamplePlugins(Path classes) {
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
                         + " user_root=\"pw\" user_alice=\"pw\" user_bob=\"pw\";");
         settings.put("log.dir", data.toString());
-        settings.put("cluster.listen", "127.0.0.1:0");
-        settings.put("admin.listen", "none");
         settings.put("offsets.topic.num.partitions", "1");
         settings.put("transaction.state.log.num.partitions", "1");
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.putAll(overrides);
-        return BrokerConfig.load(SettingSources.of(settings));
+        return settings;
     }
 
     static Map<String, Object> client(int port, String user) {

@@ -141,7 +141,11 @@ public final class InProcessNodes implements AutoCloseable {
 
     /// Starts or restarts a node and waits until it serves requests.
     public void start(int number, Map<String, String> settings) {
-        var node = startNode(withShards(settings, number), users, clock, OPTIONS);
+        start(number, settings, OPTIONS);
+    }
+
+    public void start(int number, Map<String, String> settings, StartOptions options) {
+        var node = startNode(withShards(settings, number), users, clock, options);
 
         nodes.put(number, node);
         started.add(node);
@@ -214,6 +218,11 @@ public final class InProcessNodes implements AutoCloseable {
 
     public TestClients clients() {
         return TestClients.of(bootstrap()).with(clientSecurity);
+    }
+
+    /// Returns clients that bootstrap from the first listener of one node.
+    public TestClients clients(int number) {
+        return TestClients.of(address(node(number))).with(clientSecurity);
     }
 
     public TestCommands commands() {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.Clock;
 import io.moldau.env.TestCertificateAuthority;
@@ -64,13 +63,8 @@ class TlsClientsTest {
                 "listener.name.mutual.ssl.truststore.location", authority.trusted().toString());
         settings.put("listener.name.pem.ssl.keystore.type", "PEM");
         settings.put("listener.name.pem.ssl.keystore.location", authority.pem("first").toString());
-        node = BrokerNode.start(config(settings), Clock.system());
-    }
-
-    private static BrokerConfig config(Map<String, String> settings) {
-        var all = new HashMap<>(settings);
-        all.putIfAbsent("log.dir", directory.resolve("data").toString());
-        return InProcessNodes.config(all);
+        settings.put("log.dir", directory.resolve("data").toString());
+        node = InProcessNodes.startNode(settings);
     }
 
     @AfterAll
@@ -227,7 +221,7 @@ class TlsClientsTest {
     void anUnusableKeyStoreFailsStartupWithTheReason() {
         // given
         var config =
-                config(
+                InProcessNodes.config(
                         Map.of(
                                 "log.dir",
                                 directory.resolve("new").toString(),

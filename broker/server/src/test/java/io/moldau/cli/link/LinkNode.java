@@ -3,11 +3,9 @@ package io.moldau.cli.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.StartOptions;
 import io.moldau.cli.CommandResult;
-import io.moldau.env.Clock;
 import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,10 +22,13 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.core.ConditionFactory;
 
-/// A node in this process, with clients for partition 0 of its topics.
+/// One side of a link: a node of [InProcessNodes], with commands and with clients for partition 0
+/// of its topics.
 public final class LinkNode implements AutoCloseable {
 
-    private final BrokerNode node;
+    private final InProcessNodes nodes;
+    private final int number;
+    private final TestClients clients;
     private final Admin admin;
 
     /// @param overrides settings as `key=value`; the first listener must be a plaintext one
@@ -36,6 +37,18 @@ public final class LinkNode implements AutoCloseable {
     }
 
     LinkNode(Path directory, StartOptions options, String... overrides) {
+        this(start(directory, options, overrides), 1);
+    }
+
+    /// Connects to a running node. Closing this object closes all of `nodes`.
+    LinkNode(InProcessNodes nodes, int number) {
+        this.nodes = nodes;
+        this.number = number;
+        clients = nodes.clients(number);
+        admin = clients.admin();
+    }
+
+    private static InProcessNodes start(Path directory, StartOptions options, String... overrides) {
         var settings = new HashMap<String, String>();
         settings.put("log.dir", directory.toString());
         settings.put("group.initial.rebalance.delay.ms", "0");
@@ -43,14 +56,9 @@ public final class LinkNode implements AutoCloseable {
         for (var override : overrides) {
             settings.put(override.split("=", 2)[0], override.split("=", 2)[1]);
         }
-        node = InProcessNodes.startNode(settings, List.of(), Clock.system(), options);
-        admin = Admin.create(client(Map.of()));
-    }
-
-    /// Connects to a running node.
-    LinkNode(BrokerNode node) {
-        this.node = node;
-        admin = Admin.create(client(Map.of()));
+        var nodes = new InProcessNodes();
+        nodes.start(1, settings, options);
+        return nodes;
     }
 
     static ConditionFactory eventually() {
@@ -64,17 +72,11 @@ public final class LinkNode implements AutoCloseable {
     }
 
     String address(int listener) {
-        return "127.0.0.1:" + node.listeners().get(listener).port();
+        return "127.0.0.1:" + nodes.node(number).listeners().get(listener).port();
     }
 
     public Admin admin() {
         return admin;
-    }
-
-    private Map<String, Object> client(Map<String, String> overrides) {
-        var settings = new HashMap<String, Object>(overrides);
-        settings.put("bootstrap.servers", address());
-        return settings;
     }
 
     CommandResult attempt(String line) {
@@ -108,7 +110,7 @@ public final class LinkNode implements AutoCloseable {
     }
 
     KafkaProducer<String, String> producer(Map<String, String> overrides) {
-        return TestClients.of(client(overrides)).producer();
+        return clients.with(overrides).producer();
     }
 
     static long send(KafkaProducer<String, String> producer, String topic, String value)
@@ -141,15 +143,12 @@ public final class LinkNode implements AutoCloseable {
     }
 
     KafkaConsumer<String, String> consumer(Map<String, String> overrides) {
-        var settings = client(overrides);
-        settings.put("isolation.level", "read_committed");
-        settings.put("fetch.max.wait.ms", "10");
-        return TestClients.of(settings).consumer();
+        return clients.with(overrides).readCommitted().with("fetch.max.wait.ms", "10").consumer();
     }
 
     /// Returns the committed records as `offset=value`.
     public List<String> read(String topic) {
-        return TestClients.of(address()).readCommitted().read(new TopicPartition(topic, 0)).stream()
+        return clients.readCommitted().read(new TopicPartition(topic, 0)).stream()
                 .map(record -> record.offset() + "=" + record.value())
                 .toList();
     }
@@ -176,6 +175,7 @@ public final class LinkNode implements AutoCloseable {
     @Override
     public void close() {
         admin.close(Duration.ZERO);
-        node.close();
+        nodes.stop(number);
+        nodes.close();
     }
 }

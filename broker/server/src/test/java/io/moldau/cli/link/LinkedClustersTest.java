@@ -47,7 +47,7 @@ class LinkedClustersTest {
             opened.add(nodes);
             nodes.startAll(NODES, this::settings);
             eventually().until(() -> nodes.areReady(NODES));
-            clients = new LinkNode(nodes.node(NODES));
+            clients = new LinkNode(nodes, NODES);
             opened.add(clients.admin());
         }
 

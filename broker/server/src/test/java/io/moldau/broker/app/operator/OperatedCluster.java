@@ -8,7 +8,6 @@ import io.moldau.broker.app.backup.RestoreProgress;
 import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.restore.RestoreChoices;
 import io.moldau.cli.CommandResult;
-import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -22,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,7 +45,7 @@ final class OperatedCluster implements AutoCloseable {
             Pattern.compile("(?is)\"problems\".*(store|backup[^A]|upload|remote)");
 
     private final List<Machine> machines;
-    private final Map<Integer, BrokerNode> running = new ConcurrentHashMap<>();
+    private final InProcessNodes nodes = new InProcessNodes();
 
     record Machine(int id, Path home, int port, Map<String, String> settings) {
         Path data() {
@@ -163,7 +161,7 @@ final class OperatedCluster implements AutoCloseable {
     }
 
     void restart(Machine machine) {
-        running.remove(machine.id()).closeAbruptly();
+        nodes.kill(machine.id());
         start(machine, null);
         awaitReady();
     }
@@ -183,20 +181,14 @@ final class OperatedCluster implements AutoCloseable {
     }
 
     private BrokerNode start(Machine machine, RestoreOptions restore) {
-        var node =
-                InProcessNodes.startNode(
-                        machine.settings(),
-                        List.of(),
-                        Clock.system(),
-                        StartOptions.of(() -> {}, restore));
-        running.put(machine.id(), node);
-        return node;
+        nodes.start(machine.id(), machine.settings(), StartOptions.of(() -> {}, restore));
+        return nodes.node(machine.id());
     }
 
     private void awaitReady() {
         Patience.until(
                 "every node is live and every replica in sync",
-                () -> running.values().stream().map(BrokerNode::image).allMatch(this::isReady));
+                () -> machines.stream().allMatch(each -> isReady(nodes.node(each.id()).image())));
     }
 
     private boolean isReady(ClusterImage image) {
@@ -209,7 +201,7 @@ final class OperatedCluster implements AutoCloseable {
     }
 
     ClusterImage image() {
-        return running.get(1).image();
+        return nodes.node(1).image();
     }
 
     String bootstrap() {
@@ -232,7 +224,6 @@ final class OperatedCluster implements AutoCloseable {
     /// Kills the nodes.
     @Override
     public void close() {
-        List.copyOf(running.values()).parallelStream().forEach(BrokerNode::closeAbruptly);
-        running.clear();
+        nodes.close();
     }
 }
