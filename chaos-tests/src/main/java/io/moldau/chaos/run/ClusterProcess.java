@@ -16,12 +16,12 @@ import org.apache.kafka.common.utils.Utils;
 
 /// A cluster of broker processes with the ids 1 to n, each with its own directory.
 ///
-/// Every node lists all nodes in `cluster.join`, as in a production deployment. Not thread-safe.
+/// Every node lists all nodes in `cluster.join`, as in a production deployment, unless the caller
+/// [configures the nodes itself][#ClusterProcess()]. Not thread-safe.
 public final class ClusterProcess implements AutoCloseable {
-    private final Path executable;
-    private final Path home;
-    private final IntFunction<Addresses> allocator;
-    private final BiFunction<Integer, Launch, Launch> customizer;
+    /// Null if the caller configures the nodes.
+    private final Layout layout;
+
     private final List<Addresses> addresses = new ArrayList<>();
     private final List<BrokerProcess> nodes = new ArrayList<>();
 
@@ -35,6 +35,18 @@ public final class ClusterProcess implements AutoCloseable {
         }
     }
 
+    private record Layout(
+            Path executable,
+            Path home,
+            IntFunction<Addresses> allocator,
+            BiFunction<Integer, Launch, Launch> customizer) {}
+
+    /// Creates an empty cluster, for nodes that the caller configures and [adds][#add(Launch)].
+    /// Such a cluster has no [Addresses], and numbers its nodes in the order of their addition.
+    public ClusterProcess() {
+        this.layout = null;
+    }
+
     /// Creates a cluster whose nodes differ, without starting it.
     ///
     /// @param allocator is called once for each node id
@@ -45,10 +57,7 @@ public final class ClusterProcess implements AutoCloseable {
             int size,
             IntFunction<Addresses> allocator,
             BiFunction<Integer, Launch, Launch> customizer) {
-        this.executable = executable;
-        this.home = home;
-        this.allocator = allocator;
-        this.customizer = customizer;
+        this.layout = new Layout(executable, home, allocator, customizer);
         IntStream.rangeClosed(1, size).mapToObj(allocator).forEach(addresses::add);
         IntStream.rangeClosed(1, size).mapToObj(this::broker).forEach(nodes::add);
     }
@@ -72,13 +81,16 @@ public final class ClusterProcess implements AutoCloseable {
         var own = addresses(id);
         var peers = addresses.stream().map(Addresses::peer).collect(Collectors.joining(","));
         var launch =
-                Launch.of(executable, home.resolve("node-" + id), own.clientPort())
+                Launch.of(
+                                layout.executable(),
+                                layout.home().resolve("node-" + id),
+                                own.clientPort())
                         .withArguments("--join", peers)
                         .withOverrides(
                                 "node.id=" + id,
                                 "cluster.listen=" + own.peer(),
                                 "admin.listen=127.0.0.1:" + own.adminPort());
-        return BrokerProcess.of(customizer.apply(id, launch));
+        return BrokerProcess.of(layout.customizer().apply(id, launch));
     }
 
     public Addresses addresses(int id) {
@@ -99,8 +111,19 @@ public final class ClusterProcess implements AutoCloseable {
 
     /// Adds a node with the next id, without starting it. Its join list has all existing nodes.
     public BrokerProcess addNode() {
-        addresses.add(allocator.apply(nodes.size() + 1));
-        var node = broker(nodes.size() + 1);
+        if (layout == null) {
+            throw new IllegalStateException("this cluster cannot configure a node: use add");
+        }
+        addresses.add(layout.allocator().apply(nodes.size() + 1));
+        return add(broker(nodes.size() + 1));
+    }
+
+    /// Adds a node to a cluster that was created empty, without starting it.
+    public BrokerProcess add(Launch launch) {
+        return add(BrokerProcess.of(launch));
+    }
+
+    public BrokerProcess add(BrokerProcess node) {
         nodes.add(node);
         return node;
     }
@@ -126,10 +149,15 @@ public final class ClusterProcess implements AutoCloseable {
         return nodes.stream().map(BrokerProcess::bootstrap).collect(Collectors.joining(","));
     }
 
-    /// Sends SIGKILL to all running nodes at once and waits until they have exited.
+    /// Sends SIGKILL to all running nodes and their descendants at once, and waits until the nodes
+    /// have exited.
     public void kill() {
         var running =
                 nodes.stream().filter(BrokerProcess::isAlive).map(BrokerProcess::process).toList();
+        running.stream()
+                .flatMap(Process::descendants)
+                .toList()
+                .forEach(ProcessHandle::destroyForcibly);
         running.forEach(Process::destroyForcibly);
         running.forEach(process -> process.onExit().join());
     }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.testing.TestClients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,12 +44,12 @@ public final class CountingApplication implements AutoCloseable {
 
     public CountingApplication(ClusterProcess cluster, String version) {
         this.cluster = cluster;
-        this.admin = TestClients.of(cluster.bootstrap()).admin();
-        this.producer = TestClients.of(cluster.bootstrap()).producer();
+        this.admin = AcceptanceSupport.clients(cluster).admin();
+        this.producer = AcceptanceSupport.clients(cluster).producer();
         this.version = version;
         this.name = "counter-" + version.replace('.', '-');
         for (var suffix : List.of("-in", "-out")) {
-            TestClients.of(cluster.bootstrap())
+            AcceptanceSupport.clients(cluster)
                     .createTopic(
                             new NewTopic(name + suffix, PARTITIONS, (short) 3)
                                     .configs(Map.of("min.insync.replicas", "2")));

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.Prerequisites;
-import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,7 +175,7 @@ class ExactlyOnceIT {
         commandLine.addAll(List.of(cluster.bootstrap(), input, output));
         commandLine.addAll(List.of(extraArguments));
         var process = start(commandLine, createDirectory(name));
-        try (var producer = TestClients.of(cluster.bootstrap()).producer()) {
+        try (var producer = AcceptanceSupport.clients(cluster).producer()) {
             Input producerInput =
                     (key, number) -> {
                         var _ = producer.send(new ProducerRecord<>(input, key, number));
@@ -189,7 +188,7 @@ class ExactlyOnceIT {
 
     private String createTopic(String name, int partitions) {
         var topicConfig = Map.of("min.insync.replicas", "2");
-        TestClients.of(cluster.bootstrap())
+        AcceptanceSupport.clients(cluster)
                 .createTopic(new NewTopic(name, partitions, (short) NODES).configs(topicConfig));
         return name;
     }

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,7 +44,7 @@ class RebalanceReasonsIT {
                         "group.consumer.session.timeout.ms=" + SESSION_MS,
                         "group.consumer.min.heartbeat.interval.ms=300",
                         "group.consumer.heartbeat.interval.ms=300");
-        admin = TestClients.of(cluster.bootstrap()).admin();
+        admin = AcceptanceSupport.clients(cluster).admin();
     }
 
     @AfterAll

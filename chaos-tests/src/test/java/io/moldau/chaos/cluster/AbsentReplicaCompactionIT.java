@@ -46,7 +46,7 @@ class AbsentReplicaCompactionIT {
         cluster = AcceptanceSupport.startCluster("absent-replica", 3, "log.cleaner.backoff.ms=50");
         view = new ClusterView(cluster.bootstrap());
         producer =
-                TestClients.of(cluster.bootstrap())
+                AcceptanceSupport.clients(cluster)
                         .with(
                                 Map.of(
                                         "transactional.id",

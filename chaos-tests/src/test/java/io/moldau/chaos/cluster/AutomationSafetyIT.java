@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.SmallDisk;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
@@ -44,7 +45,7 @@ class AutomationSafetyIT {
     private static final int RECORD_BYTES = 64 << 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
     private final List<SmallDisk> disks = new ArrayList<>();
     private final int firstClusterPort = AcceptanceSupport.freePort();
     private ClusterView view;
@@ -54,12 +55,12 @@ class AutomationSafetyIT {
         if (view != null) {
             view.close();
         }
-        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        cluster.kill();
         disks.forEach(SmallDisk::close);
     }
 
     private Launch nextLaunch(String name) {
-        int id = nodes.size() + 1;
+        int id = cluster.nodes().size() + 1;
         int clusterPort = id == 1 ? firstClusterPort : AcceptanceSupport.freePort();
         var launch =
                 AcceptanceSupport.launch(name + "-" + id)
@@ -72,9 +73,9 @@ class AutomationSafetyIT {
     }
 
     private void launch(Launch launch) {
-        nodes.add(BrokerProcess.of(launch));
-        nodes.getLast().expectFaults();
-        nodes.getLast().launch();
+        var node = cluster.add(launch);
+        node.expectFaults();
+        node.launch();
     }
 
     private void connect(List<BrokerProcess> live) {
@@ -86,7 +87,7 @@ class AutomationSafetyIT {
     }
 
     private String bootstrap() {
-        return nodes.stream()
+        return cluster.nodes().stream()
                 .filter(BrokerProcess::isAlive)
                 .map(BrokerProcess::bootstrap)
                 .collect(Collectors.joining(","));
@@ -94,7 +95,7 @@ class AutomationSafetyIT {
 
     private void createTopic() {
         await().atMost(TIMEOUT).ignoreExceptions().until(() -> voters().size() == 3);
-        view.awaitNodes(nodes.size());
+        view.awaitNodes(cluster.nodes().size());
         view.create(
                 new NewTopic(TOPIC, PARTITIONS, (short) 3)
                         .configs(Map.of("min.insync.replicas", "2")));
@@ -157,14 +158,14 @@ class AutomationSafetyIT {
                     launch.withPrefix(disks.getLast().prefix())
                             .withOverrides("balancer.restore.after.ms=5000"));
         }
-        connect(nodes);
+        connect(cluster.nodes());
         createTopic();
         long missingBytes = (73 - usedPercent(disks.getFirst())) * ((long) DISK_MB << 20) / 100;
         produce((int) (missingBytes / (PARTITIONS * 3 / 4) / RECORD_BYTES));
         view.awaitFullIsr(TOPIC);
 
         // when
-        nodes.getLast().kill();
+        cluster.nodes().getLast().kill();
         var survivors = disks.subList(0, 3);
         await().atMost(TIMEOUT)
                 .until(() ->
@@ -187,12 +188,12 @@ class AutomationSafetyIT {
         // given
         Stream.of("a", "a", "b")
                 .forEach(rack -> launch(nextLaunch("racks").withOverrides("broker.rack=" + rack)));
-        connect(nodes);
+        connect(cluster.nodes());
         createTopic();
         produce(1);
         commit(0);
         launch(nextLaunch("racks").withOverrides("broker.rack=c"));
-        connect(nodes);
+        connect(cluster.nodes());
         for (var topic : List.of(TOPIC, Topic.GROUP_METADATA_TOPIC_NAME)) {
             await("replicas of " + topic + " in all racks")
                     .atMost(TIMEOUT)
@@ -211,9 +212,9 @@ class AutomationSafetyIT {
                 .untilAsserted(() -> assertThat(voters()).hasSize(3).contains(3, 4));
 
         // when
-        nodes.get(0).kill();
-        nodes.get(1).kill();
-        connect(nodes.subList(2, 4));
+        cluster.node(1).kill();
+        cluster.node(2).kill();
+        connect(cluster.nodes().subList(2, 4));
 
         // then
         produce(1);

@@ -10,6 +10,7 @@ import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -37,15 +38,11 @@ class BootstrapIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int ROUNDS = Integer.getInteger("moldau.bootstrap.rounds", 1);
 
-    private final List<BrokerProcess> brokers = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
 
     @AfterEach
     void stopAll() {
-        brokers.forEach(broker -> {
-            if (broker.isAlive()) {
-                broker.kill();
-            }
-        });
+        cluster.kill();
     }
 
     /// Allocates the inter-node ports of a set of nodes and builds their launch configurations.
@@ -82,12 +79,6 @@ class BootstrapIT {
         }
     }
 
-    private BrokerProcess add(Launch launch) {
-        var broker = BrokerProcess.of(launch);
-        brokers.add(broker);
-        return broker;
-    }
-
     /// Starts three nodes that list each other, one at a time or all at once. The test does not
     /// wait for a node to serve before it starts the next.
     @ParameterizedTest
@@ -97,7 +88,7 @@ class BootstrapIT {
             var layout = new NodeLayout("order-" + order.replace(' ', '-') + "-" + round, 3);
             var nodes =
                     IntStream.rangeClosed(1, 3)
-                            .mapToObj(id -> add(layout.joining(id, layout.allAddresses())))
+                            .mapToObj(id -> cluster.add(layout.joining(id, layout.allAddresses())))
                             .toList();
 
             // when
@@ -157,7 +148,7 @@ class BootstrapIT {
     void singleNodeClusterGrowsToFiveUnderLoad() {
         // given
         var layout = new NodeLayout("growth", 5);
-        var first = add(layout.node(1));
+        var first = cluster.add(layout.node(1));
         first.start();
         TestClients.of(first.bootstrap()).createTopic("ledger", PARTITIONS);
 
@@ -168,7 +159,7 @@ class BootstrapIT {
             producers.start(1);
             for (int id = 2; id <= 5; id++) {
                 producers.burst(5_000);
-                add(layout.joining(id, layout.address(1))).start();
+                cluster.add(layout.joining(id, layout.address(1))).start();
                 view.awaitNodes(id);
                 if (id == 3) {
                     awaitVoters(view, 3);
@@ -177,7 +168,7 @@ class BootstrapIT {
 
             // then
             awaitVoters(view, 5);
-            assertReplicates(view, brokers);
+            assertReplicates(view, cluster.nodes());
             assertThat(producers.failures()).isEmpty();
         }
         var history = new ArrayList<>(producers.history());
@@ -197,15 +188,15 @@ class BootstrapIT {
         // given
         var layout = new NodeLayout("wiped", 3);
         IntStream.rangeClosed(1, 3)
-                .forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
-        brokers.forEach(BrokerProcess::awaitServing);
-        try (var view = new ClusterView(brokers.getFirst().bootstrap())) {
+                .forEach(id -> cluster.add(layout.joining(id, layout.allAddresses())).launch());
+        cluster.nodes().forEach(BrokerProcess::awaitServing);
+        try (var view = new ClusterView(cluster.node(1).bootstrap())) {
             view.awaitNodes(3);
-            assertReplicates(view, brokers);
+            assertReplicates(view, cluster.nodes());
             var before =
                     ProducedRecordReader.readBack(
-                            brokers.getFirst().bootstrap(), "orders", PARTITIONS);
-            var wiped = brokers.get(1);
+                            cluster.node(1).bootstrap(), "orders", PARTITIONS);
+            var wiped = cluster.node(2);
             wiped.kill();
             deleteDataDirectory(wiped);
 
@@ -237,16 +228,16 @@ class BootstrapIT {
         // given
         var local = new NodeLayout("home", 1);
         var foreign = new NodeLayout("foreign", 1);
-        var member = add(local.node(1));
+        var member = cluster.add(local.node(1));
         member.start();
         var launch = foreign.node(1);
-        var foreignNode = add(launch);
+        var foreignNode = cluster.add(launch);
         foreignNode.start();
         var ids = List.of(clusterId(member), clusterId(foreignNode));
         foreignNode.stop();
 
         // when
-        var restarted = add(launch.withArguments("--join", local.address(1)));
+        var restarted = cluster.add(launch.withArguments("--join", local.address(1)));
 
         // then
         assertThatThrownBy(restarted::start)
@@ -266,7 +257,7 @@ class BootstrapIT {
     void nodeLogsThePeersThatHaveNotResponded() throws Exception {
         // given
         var layout = new NodeLayout("waiting", 3);
-        var first = add(layout.joining(1, layout.allAddresses()));
+        var first = cluster.add(layout.joining(1, layout.allAddresses()));
 
         // when
         first.launch();
@@ -291,30 +282,30 @@ class BootstrapIT {
         // given
         var layout = new NodeLayout("blackout", 3);
         IntStream.rangeClosed(1, 3)
-                .forEach(id -> add(layout.joining(id, layout.allAddresses())).launch());
-        brokers.forEach(BrokerProcess::awaitServing);
-        try (var view = new ClusterView(brokers.getFirst().bootstrap())) {
+                .forEach(id -> cluster.add(layout.joining(id, layout.allAddresses())).launch());
+        cluster.nodes().forEach(BrokerProcess::awaitServing);
+        try (var view = new ClusterView(cluster.node(1).bootstrap())) {
             view.awaitNodes(3);
-            assertReplicates(view, brokers);
+            assertReplicates(view, cluster.nodes());
         }
         var records =
-                ProducedRecordReader.readBack(brokers.getFirst().bootstrap(), "orders", PARTITIONS)
+                ProducedRecordReader.readBack(cluster.node(1).bootstrap(), "orders", PARTITIONS)
                         .size();
-        brokers.forEach(BrokerProcess::kill);
+        cluster.nodes().forEach(BrokerProcess::kill);
 
         // when
-        brokers.get(2).launch();
-        awaitRunning(brokers.get(2));
-        brokers.get(0).launch();
-        brokers.get(1).launch();
-        brokers.forEach(BrokerProcess::awaitServing);
+        cluster.node(3).launch();
+        awaitRunning(cluster.node(3));
+        cluster.node(1).launch();
+        cluster.node(2).launch();
+        cluster.nodes().forEach(BrokerProcess::awaitServing);
 
         // then
-        try (var view = new ClusterView(brokers.getFirst().bootstrap())) {
+        try (var view = new ClusterView(cluster.node(1).bootstrap())) {
             view.awaitNodes(3);
             view.awaitFullIsr("orders");
         }
-        assertThat(ProducedRecordReader.readBack(brokers.get(1).bootstrap(), "orders", PARTITIONS))
+        assertThat(ProducedRecordReader.readBack(cluster.node(2).bootstrap(), "orders", PARTITIONS))
                 .hasSize(records);
     }
 }

@@ -11,7 +11,6 @@ import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
-import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
@@ -129,7 +128,7 @@ class CommandsWithDeadNodeIT {
                 new NewTopic("tiered", oneOnEach).configs(Map.of("remote.storage.enable", "true")));
         view.create(new NewTopic("safe", 3, (short) 3));
         transaction =
-                TestClients.of(cluster.bootstrap())
+                AcceptanceSupport.clients(cluster)
                         .with(
                                 Map.of(
                                         "transactional.id",

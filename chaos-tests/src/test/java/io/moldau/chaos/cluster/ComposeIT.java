@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -33,11 +34,10 @@ class ComposeIT {
     void startsAClusterWithInternalAndExternalListeners() throws Exception {
         var services = services();
         assertThat(services).hasSize(3);
-        var brokers = new ArrayList<BrokerProcess>();
+        var cluster = new ClusterProcess();
         try {
-            services.forEach((name, environment) -> brokers.add(broker(name, environment)));
-            brokers.forEach(BrokerProcess::launch);
-            brokers.forEach(BrokerProcess::awaitServing);
+            services.forEach((name, environment) -> cluster.add(broker(name, environment)));
+            cluster.start();
             var external = bootstrap(services, EXTERNAL, "127.0.0.1");
             var internal = bootstrap(services, INTERNAL, null);
             try (var view = new ClusterView(external)) {
@@ -51,9 +51,9 @@ class ComposeIT {
             assertThat(advertisedAddresses(internal))
                     .allMatch(address -> !address.startsWith("127.0.0.1:"));
             // Also verifies that each node shuts down in time.
-            brokers.forEach(BrokerProcess::close);
+            cluster.close();
         } finally {
-            brokers.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+            cluster.kill();
         }
     }
 

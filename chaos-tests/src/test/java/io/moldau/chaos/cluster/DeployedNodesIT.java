@@ -7,6 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -42,7 +43,7 @@ class DeployedNodesIT {
     @TempDir Path directory;
     private final List<Integer> clusterPorts = freePorts();
     private final List<Integer> adminPorts = freePorts();
-    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
     private final List<Process> tools = new ArrayList<>();
     private final CountDownLatch metricsPushed = new CountDownLatch(1);
     private HttpServer collector;
@@ -54,7 +55,7 @@ class DeployedNodesIT {
     @AfterEach
     void stop() {
         tools.forEach(Process::destroyForcibly);
-        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        cluster.kill();
         collector.stop(0);
     }
 
@@ -100,29 +101,28 @@ class DeployedNodesIT {
                             + host
                             + ":"
                             + AcceptanceSupport.freePort();
-            nodes.add(
-                    BrokerProcess.of(
-                            Launch.bare(
-                                            AcceptanceSupport.executable(),
-                                            directory.resolve(host),
-                                            port,
-                                            environment())
-                                    .withOverrides(
-                                            "log.dirs=data",
-                                            "listeners=" + listeners,
-                                            "advertised.listeners=" + listeners,
-                                            "cluster.listen=" + host + ":" + clusterPorts.get(i),
-                                            "cluster.join=" + join,
-                                            "admin.listen=" + host + ":" + adminPorts.get(i),
-                                            "security.inter.broker.protocol=SSL",
-                                            "ssl.client.auth=required",
-                                            "ssl.keystore.type=PEM",
-                                            "ssl.keystore.location=" + keyStore,
-                                            "ssl.truststore.type=PEM",
-                                            "ssl.truststore.location=" + authority.trusted(),
-                                            "otel.metric.export.interval=2000",
-                                            "otel.exporter.otlp.endpoint=http://otel_1:"
-                                                    + collector.getAddress().getPort())));
+            cluster.add(
+                    Launch.bare(
+                                    AcceptanceSupport.executable(),
+                                    directory.resolve(host),
+                                    port,
+                                    environment())
+                            .withOverrides(
+                                    "log.dirs=data",
+                                    "listeners=" + listeners,
+                                    "advertised.listeners=" + listeners,
+                                    "cluster.listen=" + host + ":" + clusterPorts.get(i),
+                                    "cluster.join=" + join,
+                                    "admin.listen=" + host + ":" + adminPorts.get(i),
+                                    "security.inter.broker.protocol=SSL",
+                                    "ssl.client.auth=required",
+                                    "ssl.keystore.type=PEM",
+                                    "ssl.keystore.location=" + keyStore,
+                                    "ssl.truststore.type=PEM",
+                                    "ssl.truststore.location=" + authority.trusted(),
+                                    "otel.metric.export.interval=2000",
+                                    "otel.exporter.otlp.endpoint=http://otel_1:"
+                                            + collector.getAddress().getPort()));
         }
     }
 
@@ -131,15 +131,15 @@ class DeployedNodesIT {
         prepare();
 
         // A node that is waiting for its peers is live but not ready, and may stop immediately.
-        nodes.getFirst().launch();
+        cluster.node(1).launch();
         awaitStatus(0, "/livez", 200);
         assertThat(status(0, "/readyz")).isEqualTo(503);
         assertThat(preStop(0).waitFor(30, TimeUnit.SECONDS)).isTrue();
 
-        nodes.subList(1, NODES).forEach(BrokerProcess::launch);
+        cluster.nodes().subList(1, NODES).forEach(BrokerProcess::launch);
         IntStream.range(0, NODES).forEach(i -> awaitStatus(i, "/readyz", 200));
         assertThat(metricsPushed.await(1, TimeUnit.MINUTES)).isTrue();
-        var bootstrap = "kafka_0:" + nodes.getFirst().port();
+        var bootstrap = "kafka_0:" + cluster.node(1).port();
         var tool =
                 start(
                         AcceptanceSupport.executable().toString(),
@@ -150,18 +150,18 @@ class DeployedNodesIT {
         assertThat(tool.waitFor()).as(output.toString()).isZero();
 
         // While one node is down, the hook blocks the shutdown of the next.
-        assertThat(nodes.get(2).stop()).isZero();
+        assertThat(cluster.node(3).stop()).isZero();
         awaitStatus(1, "/safe-to-stop", 503);
         var hook = preStop(1);
         assertThat(hook.waitFor(2, TimeUnit.SECONDS)).isFalse();
-        nodes.get(2).start();
+        cluster.node(3).start();
         assertThat(hook.waitFor(2, TimeUnit.MINUTES)).isTrue();
         assertThat(hook.exitValue()).isZero();
         assertThat(status(1, "/safe-to-stop")).isEqualTo(200);
 
         // Host name verification also applies to names with an underscore.
         var misnamed =
-                BrokerProcess.of(
+                cluster.add(
                         Launch.bare(
                                         AcceptanceSupport.executable(),
                                         directory.resolve("misnamed"),
@@ -176,7 +176,6 @@ class DeployedNodesIT {
                                         "cluster.tls.certificate=../certificates/node.crt",
                                         "cluster.tls.key=../certificates/node.key",
                                         "cluster.tls.trusted=../certificates/ca.pem"));
-        nodes.add(misnamed);
         misnamed.launch();
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->

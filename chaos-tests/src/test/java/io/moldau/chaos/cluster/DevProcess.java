@@ -1,12 +1,12 @@
 package io.moldau.chaos.cluster;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.env.FreePorts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 /// Runs `moldau dev -n 3` as a process on free ports.
@@ -16,7 +16,7 @@ final class DevProcess implements AutoCloseable {
 
     private final Path directory;
     private final int port;
-    private Process process;
+    private final BrokerProcess process;
 
     /// @param directory the directory for the data and the output
     DevProcess(Path directory) {
@@ -26,6 +26,7 @@ final class DevProcess implements AutoCloseable {
             candidate = AcceptanceSupport.freePort();
         }
         port = candidate;
+        process = BrokerProcess.of(Launch.of(AcceptanceSupport.executable(), directory, port));
     }
 
     private static boolean areFree(int first) {
@@ -36,42 +37,27 @@ final class DevProcess implements AutoCloseable {
     }
 
     Process start() {
-        try {
-            Files.createDirectories(directory);
-            var builder =
-                    new ProcessBuilder(
-                            AcceptanceSupport.executable().toString(),
-                            "dev",
-                            "-n",
-                            Integer.toString(NODES),
-                            "--port",
-                            Integer.toString(port),
-                            // A broker of another test could take a default admin port at the same
-                            // time.
-                            "--override",
-                            "admin.listen=none",
-                            "--data",
-                            directory.resolve("data").toString());
-            builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-            builder.redirectErrorStream(true).redirectOutput(outputFile().toFile());
-            process = builder.start();
-            return process;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private Path outputFile() {
-        return directory.resolve("output.txt");
+        var command =
+                List.of(
+                        AcceptanceSupport.executable().toString(),
+                        "dev",
+                        "-n",
+                        Integer.toString(NODES),
+                        "--port",
+                        Integer.toString(port),
+                        // A broker of another test could take a default admin port at the same
+                        // time.
+                        "--override",
+                        "admin.listen=none",
+                        "--data",
+                        directory.resolve("data").toString());
+        process.launch(command, Map.of());
+        return process.process();
     }
 
     /// Returns the output so far.
     String readOutput() {
-        try {
-            return Files.readString(outputFile());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return process.logText();
     }
 
     /// Returns the client port of the first node.
@@ -81,18 +67,6 @@ final class DevProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        if (process == null || !process.isAlive()) {
-            return;
-        }
-        process.toHandle().destroy();
-        try {
-            if (process.waitFor(1, TimeUnit.MINUTES)) {
-                return;
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        process.close();
     }
 }

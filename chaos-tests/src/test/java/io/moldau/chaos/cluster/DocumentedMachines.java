@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +29,7 @@ final class DocumentedMachines implements AutoCloseable {
 
     private final Path home;
     private final Map<String, Machine> machines = new HashMap<>();
-    private final List<BrokerProcess> processes = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
 
     record Machine(Path home, int clientPort, String peerAddress, String adminAddress) {
         Path data() {
@@ -88,17 +89,16 @@ final class DocumentedMachines implements AutoCloseable {
         var arguments = arguments(host, command);
         assertThat(arguments.getFirst()).isEqualTo("start");
         var process =
-                BrokerProcess.of(
+                cluster.add(
                         BrokerProcess.Launch.of(
                                         AcceptanceSupport.executable(),
-                                        machine.home().resolve("run-" + processes.size()),
+                                        machine.home().resolve("run-" + cluster.nodes().size()),
                                         machine.clientPort())
                                 .withArguments(arguments.stream().skip(1).toArray(String[]::new))
                                 .withOverrides(
                                         "cluster.listen=" + machine.peerAddress(),
                                         "admin.listen=" + machine.adminAddress(),
                                         "group.initial.rebalance.delay.ms=0"));
-        processes.add(process);
         process.launch();
         return process;
     }
@@ -139,6 +139,6 @@ final class DocumentedMachines implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        cluster.kill();
     }
 }

@@ -1,19 +1,18 @@
 package io.moldau.chaos.cluster;
 
 import io.moldau.broker.app.InProcessNodes;
-import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.UserImage;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Three in-process nodes that can be restarted with different settings. Each listener keeps its
+/// Three [InProcessNodes] that can be restarted with different settings. Each listener keeps its
 /// ports across restarts.
 final class InProcessCluster implements AutoCloseable {
     static final int COUNT = 3;
@@ -21,7 +20,7 @@ final class InProcessCluster implements AutoCloseable {
     private final Path directory;
     private final Map<String, List<Integer>> ports = new HashMap<>();
     private final InProcessNodes nodes;
-    private final List<BrokerProcess> releasedProcesses = new ArrayList<>();
+    private final ClusterProcess released = new ClusterProcess();
 
     /// @param users the users to create at the first start
     InProcessCluster(Path directory, UserImage... users) {
@@ -70,10 +69,9 @@ final class InProcessCluster implements AutoCloseable {
             for (var setting : nodes.joinSettings(i + 1, COUNT).entrySet()) {
                 launch = launch.withOverrides(setting.getKey() + "=" + setting.getValue());
             }
-            releasedProcesses.add(BrokerProcess.of(launch));
+            released.add(launch);
         }
-        releasedProcesses.forEach(BrokerProcess::launch);
-        releasedProcesses.forEach(BrokerProcess::awaitServing);
+        released.start();
     }
 
     String dataDirectory(int index) {
@@ -106,15 +104,18 @@ final class InProcessCluster implements AutoCloseable {
     }
 
     private void stop(int index) {
-        if (index < releasedProcesses.size()) {
-            releasedProcesses.get(index).close();
+        if (index < released.nodes().size()) {
+            released.node(index + 1).close();
         }
         nodes.stop(index + 1);
     }
 
     @Override
     public void close() {
-        stop();
+        try (nodes;
+                released) {
+            stop();
+        }
     }
 
     /// Stops all nodes. They can be started again.

@@ -10,8 +10,8 @@ import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
-import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
@@ -51,7 +51,7 @@ class InterNodeSecurityUpgradeIT {
 
     @TempDir Path directory;
     private final List<Ports> ports = Stream.generate(Ports::free).limit(NODES).toList();
-    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
     private TestCertificateAuthority authority;
 
     private record Ports(int plain, int sasl, int cluster, int admin) {
@@ -66,7 +66,7 @@ class InterNodeSecurityUpgradeIT {
 
     @AfterEach
     void stop() {
-        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        cluster.kill();
     }
 
     /// Writes a node's configuration. The first node binds its inter-node port to all interfaces.
@@ -113,17 +113,14 @@ class InterNodeSecurityUpgradeIT {
             var file = configure(i, i == 0 ? "" : INTER_BROKER);
             var password = Map.of("MOLDAU_ADMIN_PASSWORD", "admins-own");
             var home = directory.resolve("node" + i);
-            nodes.add(
-                    BrokerProcess.of(
-                            Launch.bare(version.executable(), home, ports.get(i).plain(), password)
-                                    .withArguments(
-                                            "--config", file.toString(), "--admin-user", "admin")));
+            cluster.add(
+                    Launch.bare(version.executable(), home, ports.get(i).plain(), password)
+                            .withArguments("--config", file.toString(), "--admin-user", "admin"));
         }
-        nodes.forEach(BrokerProcess::launch);
-        nodes.forEach(BrokerProcess::awaitServing);
+        cluster.start();
         var bootstrap = addresses(ports.stream().map(Ports::sasl));
         var clientSecurity = authority.scramClientConfig("admin", "admins-own");
-        try (var plaintextView = new ClusterView(nodes.getFirst().bootstrap())) {
+        try (var plaintextView = new ClusterView(cluster.node(1).bootstrap())) {
             await().atMost(RECOVERY_TIMEOUT)
                     .until(() ->
                             !plaintextView
@@ -146,7 +143,7 @@ class InterNodeSecurityUpgradeIT {
             version.select(Version.CURRENT);
             for (int i = 0; i < NODES; i++) {
                 restart(i, view, producers);
-                assertThat(nodes.get(i).logText())
+                assertThat(cluster.node(i + 1).logText())
                         .containsPattern("ERROR.*bootstrapped without protection");
                 assertThat(metrics(i)).contains("moldau_cluster_port_unprotected 1");
             }
@@ -171,8 +168,8 @@ class InterNodeSecurityUpgradeIT {
     }
 
     private void restart(int index, ClusterView view, IdempotentProducers producers) {
-        assertThat(nodes.get(index).stop()).isZero();
-        nodes.get(index).start();
+        assertThat(cluster.node(index + 1).stop()).isZero();
+        cluster.node(index + 1).start();
         view.awaitFullIsr(TOPIC);
         producers.burst();
         long now = System.nanoTime();
@@ -196,19 +193,18 @@ class InterNodeSecurityUpgradeIT {
                                 "cluster.listen=127.0.0.1:" + AcceptanceSupport.freePort(),
                                 "cluster.join=127.0.0.1:" + ports.get(1).cluster(),
                                 "admin.listen=none");
-        var unauthenticated = BrokerProcess.of(launch);
-        nodes.add(unauthenticated);
+        var unauthenticated = cluster.add(launch);
         unauthenticated.launch();
         await().atMost(RECOVERY_TIMEOUT)
-                .untilAsserted(
-                        () -> assertThat(nodes.get(1).logText()).contains("it does not speak TLS"));
-        try (var view = new ClusterView(nodes.getFirst().bootstrap())) {
+                .untilAsserted(() ->
+                        assertThat(cluster.node(2).logText()).contains("it does not speak TLS"));
+        try (var view = new ClusterView(cluster.node(1).bootstrap())) {
             assertThat(TestClients.get(view.admin().describeCluster().nodes())).hasSize(NODES);
         }
     }
 
     private void assertNoFallbackWithoutTheSettings() throws IOException {
-        var node = nodes.get(2);
+        var node = cluster.node(3);
         node.kill();
         configure(2, "");
         node.launch();

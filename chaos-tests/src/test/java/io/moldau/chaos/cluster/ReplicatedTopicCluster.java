@@ -8,7 +8,6 @@ import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
-import io.moldau.testing.TestClients;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +50,7 @@ final class ReplicatedTopicCluster implements AutoCloseable {
         try {
             cluster.start();
             fixture.view.awaitNodes(NODES);
-            TestClients.of(cluster.bootstrap())
+            AcceptanceSupport.clients(cluster)
                     .createTopic(
                             new NewTopic(TOPIC, partitions, (short) NODES)
                                     .configs(Map.of("min.insync.replicas", "2")));

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -26,12 +27,12 @@ class SecondClusterIT {
     private static final String MESSAGE = "has bootstrapped a second cluster";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
     private final List<String> peers = new ArrayList<>();
 
     @AfterEach
     void stopNodes() {
-        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        cluster.kill();
     }
 
     @Test
@@ -100,7 +101,7 @@ class SecondClusterIT {
     }
 
     private BrokerProcess start(String roles, Map<String, String> environment) {
-        int id = nodes.size() + 1;
+        int id = cluster.nodes().size() + 1;
         peers.add("127.0.0.1:" + AcceptanceSupport.freePort());
         var launch =
                 AcceptanceSupport.launch("second-cluster-" + id)
@@ -111,8 +112,8 @@ class SecondClusterIT {
                                 "controller.quorum.bootstrap.servers=" + peers.getFirst(),
                                 "cluster.listen=" + peers.getLast(),
                                 "admin.listen=127.0.0.1:" + AcceptanceSupport.freePort());
-        var node = BrokerProcess.start(launch);
-        nodes.add(node);
+        var node = cluster.add(launch);
+        node.start();
         return node;
     }
 

@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -33,11 +33,11 @@ class UnresolvableNodeIT {
     private static final String FAILED_LOOKUP = "Unable to resolve host n2.test";
 
     @TempDir Path directory;
-    private final List<BrokerProcess> nodes = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
 
     @AfterEach
     void stop() {
-        nodes.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        cluster.kill();
     }
 
     private void writeHosts(String lastNode) throws IOException {
@@ -56,19 +56,17 @@ class UnresolvableNodeIT {
         for (int i = 0; i < NODES; i++) {
             int port = AcceptanceSupport.freePort();
             var home = directory.resolve("n" + i);
-            nodes.add(
-                    BrokerProcess.of(
-                            Launch.bare(AcceptanceSupport.executable(), home, port, environment)
-                                    .withOverrides(
-                                            "node.id=" + i,
-                                            "log.dirs=data",
-                                            "listeners=PLAINTEXT://127.0.0.1:" + port,
-                                            "admin.listen=none",
-                                            "cluster.listen=" + addresses.get(i),
-                                            "cluster.join=" + String.join(",", addresses))));
+            cluster.add(
+                    Launch.bare(AcceptanceSupport.executable(), home, port, environment)
+                            .withOverrides(
+                                    "node.id=" + i,
+                                    "log.dirs=data",
+                                    "listeners=PLAINTEXT://127.0.0.1:" + port,
+                                    "admin.listen=none",
+                                    "cluster.listen=" + addresses.get(i),
+                                    "cluster.join=" + String.join(",", addresses)));
         }
-        nodes.forEach(BrokerProcess::launch);
-        nodes.forEach(BrokerProcess::awaitServing);
+        cluster.start();
     }
 
     /// Only the controller logs the event, and each start of a node has a new log.
@@ -93,12 +91,12 @@ class UnresolvableNodeIT {
     void theOtherNodesLogLittleAndTheNodeRejoinsAtAnotherAddress() throws IOException {
         writeHosts("127.0.0.1 n2.test\n");
         startNodes();
-        await().atMost(TIMEOUT).until(() -> unfencingsLoggedBy(nodes) > 0);
+        await().atMost(TIMEOUT).until(() -> unfencingsLoggedBy(cluster.nodes()) > 0);
 
-        nodes.getLast().kill();
+        cluster.nodes().getLast().kill();
         writeHosts("");
 
-        var others = nodes.subList(0, 2);
+        var others = cluster.nodes().subList(0, 2);
         awaitFailedLookup(others.getFirst(), others.getLast());
         awaitFailedLookup(others.getLast(), others.getFirst());
         for (var node : others) {
@@ -116,7 +114,7 @@ class UnresolvableNodeIT {
         long before = unfencingsLoggedBy(others);
         Prerequisites.requireLoopback("127.0.0.2");
         writeHosts("127.0.0.2 n2.test\n");
-        nodes.getLast().start();
-        await().atMost(TIMEOUT).until(() -> unfencingsLoggedBy(nodes) > before);
+        cluster.nodes().getLast().start();
+        await().atMost(TIMEOUT).until(() -> unfencingsLoggedBy(cluster.nodes()) > before);
     }
 }

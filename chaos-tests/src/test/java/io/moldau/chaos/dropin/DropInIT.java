@@ -3,12 +3,13 @@ package io.moldau.chaos.dropin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.dropin.DropInNodeProcess.Broker;
+import io.moldau.chaos.dropin.DropInLaunch.Broker;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,7 +43,7 @@ class DropInIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String TOPIC = "orders";
 
-    private final List<DropInNodeProcess> processes = new ArrayList<>();
+    private final ClusterProcess cluster = new ClusterProcess();
 
     enum Access {
         FULL,
@@ -68,7 +69,7 @@ class DropInIT {
 
     @AfterEach
     void stopNodes() {
-        processes.forEach(DropInNodeProcess::close);
+        cluster.kill();
     }
 
     @ParameterizedTest
@@ -82,8 +83,7 @@ class DropInIT {
 
         // when
         for (int id : deployment.nodes()) {
-            processes.add(
-                    DropInNodeProcess.start(BROKER, deployment.home(id), deployment.node(id)));
+            cluster.add(DropInLaunch.of(BROKER, deployment.home(id), deployment.node(id))).launch();
         }
 
         // then
@@ -121,7 +121,7 @@ class DropInIT {
     }
 
     private void assertAllRunning() throws Exception {
-        for (var node : processes) {
+        for (var node : cluster.nodes()) {
             assertThat(node.process().isAlive()).as(node.logText()).isTrue();
         }
     }
@@ -151,11 +151,12 @@ class DropInIT {
 
     private boolean admitsUnauthenticatedNode(DropInDeployment deployment) throws Exception {
         var unauthenticatedNode =
-                DropInNodeProcess.start(
-                        BROKER,
-                        deployment.home(DropInDeployment.UNAUTHENTICATED_NODE_ID),
-                        deployment.unauthenticatedNode());
-        processes.add(unauthenticatedNode);
+                cluster.add(
+                        DropInLaunch.of(
+                                BROKER,
+                                deployment.home(DropInDeployment.UNAUTHENTICATED_NODE_ID),
+                                deployment.unauthenticatedNode()));
+        unauthenticatedNode.launch();
         int broker = deployment.brokers().getFirst();
         await("the node without credentials is listed or rejected")
                 .atMost(TIMEOUT)
@@ -169,11 +170,10 @@ class DropInIT {
 
     /// Kafka's broker exits when it cannot register in time. Moldau's keeps retrying, and the node
     /// that it connects to logs the rejection.
-    private boolean wasRejected(DropInNodeProcess unauthenticatedNode) throws Exception {
+    private boolean wasRejected(BrokerProcess unauthenticatedNode) throws Exception {
         return BROKER == Broker.KAFKA
                 ? !unauthenticatedNode.process().isAlive()
-                : processes
-                        .getFirst()
+                : cluster.node(1)
                         .logText()
                         .contains("rejected a connection: the client did not authenticate");
     }

@@ -3,8 +3,9 @@ package io.moldau.chaos.dropin;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.dropin.DropInNodeProcess.Broker;
+import io.moldau.chaos.dropin.DropInLaunch.Broker;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -109,7 +110,7 @@ class JmxExporterIT {
                 AcceptanceSupport.cleanDirectory(
                         AcceptanceSupport.workDirectory().resolve("jmx-exporter-" + broker));
         var deployment = new DropInDeployment("jmx-exporter", directory, SUBNET);
-        var nodes = new ArrayList<DropInNodeProcess>();
+        var cluster = new ClusterProcess();
         try {
             for (int id : deployment.nodes()) {
                 // Kafka has BrokerRegistrationState only for a broker that registers after the
@@ -124,7 +125,7 @@ class JmxExporterIT {
                                 .replace(
                                         "@agent@",
                                         MonitoringAgents.jar("jmx_prometheus").toString()));
-                nodes.add(DropInNodeProcess.start(broker, deployment.home(id), settings));
+                cluster.add(DropInLaunch.of(broker, deployment.home(id), settings)).launch();
             }
             var client = deployment.anonymousClient(deployment.nodes());
             awaitBrokers(client, 3);
@@ -140,14 +141,14 @@ class JmxExporterIT {
             }
             Files.write(directory.resolve("series.txt"), series);
 
-            nodes.getLast().process().destroy();
+            cluster.nodes().getLast().process().destroy();
             eventually()
                     .until(
                             () -> underReplicated(scrape(deployment, 2)),
                             count -> count >= PARTITIONS);
             return series;
         } finally {
-            nodes.forEach(DropInNodeProcess::close);
+            cluster.kill();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.tools.attach.VirtualMachine;
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
@@ -154,7 +155,7 @@ class JmxIT {
         try (var node = start()) {
             // given
             produce(10, 100);
-            var vm = VirtualMachine.attach(Long.toString(node.process().pid()));
+            var vm = VirtualMachine.attach(Long.toString(node.pid()));
             var options = new Properties();
             Map.of("port", port, "host", "127.0.0.1", "authenticate", false, "ssl", false)
                     .forEach((key, value) ->
@@ -180,7 +181,7 @@ class JmxIT {
     void registersMBeansWhenJolokiaAttaches() throws Exception {
         try (var node = start()) {
             // when
-            var vm = VirtualMachine.attach(Long.toString(node.process().pid()));
+            var vm = VirtualMachine.attach(Long.toString(node.pid()));
             vm.loadAgent(
                     MonitoringAgents.jar("jolokia").toString(),
                     "host=127.0.0.1,discoveryEnabled=false,port=" + port);
@@ -256,12 +257,13 @@ class JmxIT {
                         "open",
                         "transaction.timeout.ms",
                         600_000);
-        try (var _ = start()) {
+        try (var node = start()) {
             var producer = TestClients.of(config).bytesProducer();
             producer.initTransactions();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("orders", new byte[1])).get();
             producer.close(Duration.ZERO); // Does not abort the transaction.
+            node.kill();
         }
 
         // when
@@ -323,7 +325,7 @@ class JmxIT {
                 "%1$shost=127.0.0.1 %1$sauthenticate=false %1$sssl=false".formatted(REMOTE));
     }
 
-    private DropInNodeProcess start() throws IOException {
+    private BrokerProcess start() throws IOException {
         settings.putIfAbsent("listeners", "PLAINTEXT://" + broker);
         settings.putIfAbsent("KAFKA_OPTS", "-Djava.rmi.server.hostname=127.0.0.1");
         settings.putAll(
@@ -338,12 +340,13 @@ class JmxIT {
                         "none",
                         "MOLDAU_READY_LINE",
                         "node is ready"));
-        var node = DropInNodeProcess.start(DropInNodeProcess.Broker.MOLDAU, home, settings);
+        var node = BrokerProcess.of(DropInLaunch.of(DropInLaunch.Broker.MOLDAU, home, settings));
+        node.launch();
         try {
             awaitLog(node, "node is ready");
             return node;
         } catch (RuntimeException e) {
-            node.close();
+            node.kill();
             throw e;
         }
     }
@@ -384,7 +387,7 @@ class JmxIT {
                         condition);
     }
 
-    private static void awaitLog(DropInNodeProcess node, String... texts) {
+    private static void awaitLog(BrokerProcess node, String... texts) {
         eventually().untilAsserted(() -> assertThat(node.logText()).contains(texts));
     }
 

@@ -12,7 +12,6 @@ import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.cli.CommandResult;
-import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -255,7 +254,7 @@ class FeaturesIT {
 
     /// Sends one value to each partition, from the first on.
     private void produce(String topic, String... values) throws Exception {
-        try (var producer = TestClients.of(cluster.bootstrap()).producer()) {
+        try (var producer = AcceptanceSupport.clients(cluster).producer()) {
             for (int partition = 0; partition < values.length; partition++) {
                 producer.send(new ProducerRecord<>(topic, partition, null, values[partition]))
                         .get();
@@ -267,7 +266,7 @@ class FeaturesIT {
     private List<String> read(String topic, int count) {
         var values = new ArrayList<String>();
         try (var consumer =
-                TestClients.of(cluster.bootstrap())
+                AcceptanceSupport.clients(cluster)
                         .with(
                                 Map.of(
                                         "group.id",
@@ -295,7 +294,7 @@ class FeaturesIT {
     private KafkaShareConsumer<String, String> shareConsumer(String topic) {
         command("configs set group " + topic + " share.auto.offset.reset=earliest");
         var consumer =
-                TestClients.of(cluster.bootstrap())
+                AcceptanceSupport.clients(cluster)
                         .with(Map.of("group.id", topic, "share.acknowledgement.mode", "explicit"))
                         .shareConsumer();
         consumer.subscribe(List.of(topic));

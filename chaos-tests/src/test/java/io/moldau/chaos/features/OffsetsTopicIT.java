@@ -12,7 +12,6 @@ import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
-import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.io.InputStream;
@@ -156,7 +155,7 @@ class OffsetsTopicIT {
     private void changeRandomly() {
         var admin = view.admin();
         try (var producer =
-                TestClients.of(cluster.bootstrap()).with("transactional.id", "app").producer()) {
+                AcceptanceSupport.clients(cluster).with("transactional.id", "app").producer()) {
             producer.initTransactions();
             for (int step = 0; step < 25; step++) {
                 var group = "group-" + random.nextInt(GROUPS);
@@ -197,7 +196,7 @@ class OffsetsTopicIT {
     }
 
     private KafkaConsumer<String, String> consumer(String group, String protocol) {
-        return TestClients.of(cluster.bootstrap())
+        return AcceptanceSupport.clients(cluster)
                 .with(
                         Map.of(
                                 "group.id",

@@ -7,6 +7,7 @@ import io.moldau.chaos.kafkaimport.SourceCluster.Node;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.time.Duration;
@@ -35,7 +36,7 @@ class ImportUnderLoadIT {
     private static final long SEED = Long.getLong("moldau.import.seed", 4);
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final List<BrokerProcess> moldau = new ArrayList<>();
+    private final ClusterProcess moldau = new ClusterProcess();
 
     static LongStream seeds() {
         return LongStream.range(SEED, SEED + ROUNDS);
@@ -43,7 +44,7 @@ class ImportUnderLoadIT {
 
     @AfterEach
     void stopMoldau() {
-        moldau.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        moldau.kill();
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -61,8 +62,7 @@ class ImportUnderLoadIT {
             var load = stopUnderLoad(kafka, random);
 
             kafka.nodes().forEach(node -> importNode(node, isCurrent ? "" : "likely"));
-            moldau.forEach(BrokerProcess::launch);
-            moldau.forEach(BrokerProcess::awaitServing);
+            moldau.start();
             load.restartProducers();
 
             try (var admin = TestClients.of(kafka.bootstrap()).admin()) {
@@ -133,10 +133,8 @@ class ImportUnderLoadIT {
                 BrokerProcess.Launch.bare(
                         AcceptanceSupport.executable(), node.home(), node.port(), Map.of());
         moldau.add(
-                BrokerProcess.of(
-                        launch.withArguments("--config", node.settings().toString(), "--data", data)
-                                .withOverrides(
-                                        "admin.listen=none",
-                                        "import.transaction.outcomes=" + outcomes)));
+                launch.withArguments("--config", node.settings().toString(), "--data", data)
+                        .withOverrides(
+                                "admin.listen=none", "import.transaction.outcomes=" + outcomes));
     }
 }

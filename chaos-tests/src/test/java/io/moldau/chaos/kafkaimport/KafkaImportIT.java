@@ -12,6 +12,7 @@ import io.moldau.chaos.kafkaimport.SourceCluster.Node;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
+import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
@@ -38,14 +39,14 @@ class KafkaImportIT {
     private SourceCluster kafka;
     private ImportWorkload clients;
     private List<String> protocols;
-    private final List<BrokerProcess> moldau = new ArrayList<>();
+    private final ClusterProcess moldau = new ClusterProcess();
 
     @AfterEach
     void stopAll() {
         if (clients != null) {
             clients.close();
         }
-        moldau.stream().filter(BrokerProcess::isAlive).forEach(BrokerProcess::kill);
+        moldau.kill();
         if (kafka != null) {
             kafka.close();
         }
@@ -198,11 +199,9 @@ class KafkaImportIT {
         var launch =
                 BrokerProcess.Launch.bare(
                         AcceptanceSupport.executable(), node.home(), node.port(), Map.of());
-        moldau.add(
-                BrokerProcess.of(
-                        launch.withArguments(Arrays.copyOfRange(start, 1, start.length))
-                                .withOverrides("admin.listen=none", "log.scrub.interval.ms=1000")));
-        return moldau.getLast();
+        return moldau.add(
+                launch.withArguments(Arrays.copyOfRange(start, 1, start.length))
+                        .withOverrides("admin.listen=none", "log.scrub.interval.ms=1000"));
     }
 
     private void importAndReturn(Map<String, Object> expected, String shutdown) throws Exception {
@@ -227,8 +226,7 @@ class KafkaImportIT {
             }
             addMoldau(node);
         }
-        moldau.forEach(BrokerProcess::launch);
-        moldau.forEach(BrokerProcess::awaitServing);
+        moldau.start();
 
         clients = new ImportWorkload(kafka.bootstrap());
         awaitContent(expected);
@@ -239,7 +237,7 @@ class KafkaImportIT {
         assertUserAuthenticates();
         runRetentionAndCompaction();
         clients.close();
-        for (var node : moldau) {
+        for (var node : moldau.nodes()) {
             node.kill();
             assertThat(node.logText())
                     .contains("completed the import from Kafka")

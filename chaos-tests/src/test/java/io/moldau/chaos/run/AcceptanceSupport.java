@@ -2,6 +2,7 @@ package io.moldau.chaos.run;
 
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.env.FreePorts;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.TestShards;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,6 +69,10 @@ public final class AcceptanceSupport {
                 size,
                 _ -> ClusterProcess.Addresses.from(AcceptanceSupport::freePort),
                 (id, launch) -> customizer.apply(id, varied(name, id, launch)));
+    }
+
+    public static TestClients clients(ClusterProcess cluster) {
+        return TestClients.of(cluster.bootstrap());
     }
 
     public static Launch launch(String name) {
@@ -152,10 +157,10 @@ public final class AcceptanceSupport {
 
     /// Returns the directory with the jars of a client, by its name in `clients/pom.xml`.
     public static Path client(String name) {
-        return clients().resolve(name);
+        return clientsDirectory().resolve(name);
     }
 
-    private static Path clients() {
+    private static Path clientsDirectory() {
         var property = System.getProperty("moldau.clients");
         return Stream.of(
                         property == null ? "target/clients" : property,

@@ -2,13 +2,13 @@ package io.moldau.chaos.tools;
 
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.tools.GoldenFiles.StepOutput;
 import io.moldau.chaos.tools.ToolScript.Directive;
 import io.moldau.chaos.tools.ToolScript.Heading;
 import io.moldau.chaos.tools.ToolScript.Run;
 import io.moldau.chaos.tools.ToolScript.Step;
-import io.moldau.testing.TestClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -39,7 +39,7 @@ final class ClusterScriptRunner implements AutoCloseable {
     /// Starts the cluster and waits until all nodes are registered.
     void start() {
         cluster.start();
-        try (var admin = TestClients.of(cluster.bootstrap()).admin()) {
+        try (var admin = AcceptanceSupport.clients(cluster).admin()) {
             await("all nodes")
                     .atMost(TIMEOUT)
                     .ignoreExceptions()
@@ -106,7 +106,7 @@ final class ClusterScriptRunner implements AutoCloseable {
     }
 
     private void awaitAll(String topic, Predicate<TopicPartitionInfo> condition) {
-        try (var admin = TestClients.of(cluster.bootstrap()).admin()) {
+        try (var admin = AcceptanceSupport.clients(cluster).admin()) {
             await(topic)
                     .atMost(TIMEOUT)
                     .ignoreExceptions()

@@ -1,8 +1,8 @@
 package io.moldau.chaos.dropin;
 
 import io.moldau.chaos.run.AcceptanceSupport;
+import io.moldau.chaos.run.BrokerProcess.Launch;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,18 +12,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// One node of Moldau or of Apache Kafka, started as a container would start it: in the C locale,
-/// with nothing but its environment and its settings file.
-record DropInNodeProcess(Process process, Path log) implements AutoCloseable {
+/// Prepares the start of one node of Moldau or of Apache Kafka as a container would start it: in
+/// the C locale, with nothing but its environment and its settings file.
+final class DropInLaunch {
     enum Broker {
         MOLDAU,
         KAFKA
     }
 
+    private DropInLaunch() {}
+
+    /// The result has no port, so the caller must wait for the node by other means.
+    ///
     /// @param settings environment variables, whose names are upper case, and lines of the settings
     ///   file
-    static DropInNodeProcess start(Broker broker, Path home, Map<String, String> settings)
-            throws IOException {
+    static Launch of(Broker broker, Path home, Map<String, String> settings) throws IOException {
         Map<String, String> environment = new LinkedHashMap<>();
         List<String> lines = new ArrayList<>();
         settings.forEach((key, value) -> {
@@ -51,10 +54,7 @@ record DropInNodeProcess(Process process, Path log) implements AutoCloseable {
                         .map(entry -> "export " + entry.getKey() + "=" + quoted(entry.getValue()))
                         .collect(Collectors.joining("\n", "", "\n"));
         Path script = Files.writeString(home.resolve("start.sh"), exports + command + "\n");
-        Path log = home.resolve("node.log");
-        var builder = new ProcessBuilder("sh", script.toString());
-        return new DropInNodeProcess(
-                builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+        return Launch.bare(script, home, 0, Map.of()).withPrefix("sh");
     }
 
     /// Uses the class with which the apache/kafka image turns variables into settings and formats
@@ -86,15 +86,5 @@ record DropInNodeProcess(Process process, Path log) implements AutoCloseable {
 
     private static String quoted(Object text) {
         return "'" + text.toString().replace("'", "'\\''") + "'";
-    }
-
-    String logText() throws IOException {
-        return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
-    }
-
-    @Override
-    public void close() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly().onExit().join();
     }
 }
