@@ -4,10 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.tools.KafkaTools;
-import io.moldau.testing.Prerequisites;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -17,13 +15,7 @@ import org.junit.jupiter.api.Test;
 /// and compares the output. The system property `moldau.tools.release` (4.3.1) selects the tools.
 @Tag(Tier.FULL)
 class ShareGroupsToolIT {
-    private static final List<String> SETTINGS =
-            List.of(
-                    "offsets.topic.num.partitions=1",
-                    "offsets.topic.replication.factor=1",
-                    "share.coordinator.state.topic.num.partitions=1",
-                    "share.coordinator.state.topic.replication.factor=1",
-                    "share.coordinator.state.topic.min.isr=1");
+
     private static final String GROUPS = "kafka-share-groups ";
     private static final List<String> COMMANDS =
             List.of(
@@ -44,17 +36,11 @@ class ShareGroupsToolIT {
 
     @Test
     void printWhatTheyPrintAgainstKafka() {
-        Prerequisites.require(
-                Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
-                "Maven could not download Apache Kafka, which the comparison requires");
-        var home =
-                AcceptanceSupport.cleanDirectory(
-                        AcceptanceSupport.workDirectory().resolve("share-tool-kafka"));
-        try (var kafka = KafkaNodes.launch(home, 1, SETTINGS);
+        try (var kafka = SharedKafka.acquire();
                 var moldau =
                         AcceptanceSupport.startBroker(
-                                "share-tool", SETTINGS.toArray(String[]::new))) {
-            var expected = transcript(kafka.awaitServing().getFirst());
+                                "share-tool", SharedKafka.SETTINGS.toArray(String[]::new))) {
+            var expected = transcript(kafka.awaitServing());
             var actual = transcript(moldau.port());
 
             System.out.println(actual);

@@ -5,10 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.tools.KafkaTools;
-import io.moldau.testing.Prerequisites;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -25,14 +23,7 @@ import org.junit.jupiter.api.Test;
 /// compares the output. The system property `moldau.tools.release` (4.3.1) selects the tool.
 @Tag(Tier.FULL)
 class StreamsGroupsToolIT {
-    private static final List<String> SETTINGS =
-            List.of(
-                    "offsets.topic.num.partitions=1",
-                    "offsets.topic.replication.factor=1",
-                    "group.streams.initial.rebalance.delay.ms=0",
-                    "group.streams.assignment.interval.ms=0",
-                    "group.streams.session.timeout.ms=600000",
-                    "group.streams.max.session.timeout.ms=600000");
+
     private static final String CHANGELOG = "app-counts-changelog";
     private static final List<String> WITH_MEMBER =
             List.of(
@@ -53,17 +44,11 @@ class StreamsGroupsToolIT {
 
     @Test
     void printsWhatItPrintsAgainstKafka() {
-        Prerequisites.require(
-                Files.isDirectory(AcceptanceSupport.client(KafkaNodes.JARS)),
-                "Maven could not download Apache Kafka, which the comparison requires");
-        var home =
-                AcceptanceSupport.cleanDirectory(
-                        AcceptanceSupport.workDirectory().resolve("streams-tool-kafka"));
-        try (var kafka = KafkaNodes.launch(home, 1, SETTINGS);
+        try (var kafka = SharedKafka.acquire();
                 var moldau =
                         AcceptanceSupport.startBroker(
-                                "streams-tool", SETTINGS.toArray(String[]::new))) {
-            var expected = transcript(kafka.awaitServing().getFirst());
+                                "streams-tool", SharedKafka.SETTINGS.toArray(String[]::new))) {
+            var expected = transcript(kafka.awaitServing());
 
             var actual = transcript(moldau.port());
 

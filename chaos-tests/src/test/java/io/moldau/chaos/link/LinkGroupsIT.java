@@ -3,7 +3,7 @@ package io.moldau.chaos.link;
 import static io.moldau.chaos.link.LinkedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.differential.KafkaNodes;
+import io.moldau.chaos.differential.SharedKafka;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.testing.TestClients;
@@ -28,37 +28,23 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LinkGroupsIT {
-    private static final List<String> SETTINGS =
-            List.of(
-                    "offsets.topic.replication.factor=1",
-                    "offsets.topic.num.partitions=1",
-                    "transaction.state.log.replication.factor=1",
-                    "transaction.state.log.min.isr=1",
-                    "transaction.state.log.num.partitions=1",
-                    "share.coordinator.state.topic.replication.factor=1",
-                    "share.coordinator.state.topic.min.isr=1",
-                    "share.coordinator.state.topic.num.partitions=1");
-
-    private KafkaNodes kafkaNodes;
+    private SharedKafka kafkaNode;
     private BrokerProcess broker;
     private LinkedCluster kafka;
     private LinkedCluster moldau;
 
     @BeforeAll
     void startNodes() {
-        var home =
-                AcceptanceSupport.cleanDirectory(
-                        AcceptanceSupport.workDirectory().resolve("link-groups-kafka"));
-        kafkaNodes = KafkaNodes.launch(KafkaNodes.JARS, home, 1, SETTINGS, List.of());
+        kafkaNode = SharedKafka.acquire();
         broker = AcceptanceSupport.startBroker("link-groups");
-        kafkaNodes.awaitServing();
-        kafka = new LinkedCluster(kafkaNodes.bootstrap());
+        kafkaNode.awaitServing();
+        kafka = new LinkedCluster(kafkaNode.bootstrap());
         moldau = new LinkedCluster(broker.bootstrap());
     }
 
     @AfterAll
     void stopNodes() {
-        try (var _ = kafkaNodes) {
+        try (var _ = kafkaNode) {
             if (broker != null) {
                 broker.close();
             }

@@ -1,7 +1,7 @@
 package io.moldau.chaos.readme;
 
 import io.moldau.chaos.cluster.LoopDisk;
-import io.moldau.chaos.differential.KafkaNodes;
+import io.moldau.chaos.differential.SharedKafka;
 import io.moldau.chaos.packages.Shell;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.env.FreePorts;
@@ -44,12 +44,8 @@ class TutorialsIT {
 
     @Test
     void topicAndGroupLeaveKafka() throws Exception {
-        var settings =
-                List.of("offsets.topic.replication.factor=1", "offsets.topic.num.partitions=1");
-        try (var kafka =
-                KafkaNodes.launch(
-                        KafkaNodes.JARS, directory.resolve("kafka"), 1, settings, List.of())) {
-            int kafkaPort = kafka.awaitServing().getFirst();
+        try (var kafka = SharedKafka.acquire()) {
+            int kafkaPort = kafka.awaitServing();
             var ports = Map.of(9092, kafkaPort, 19092, AcceptanceSupport.freePort());
 
             run(
