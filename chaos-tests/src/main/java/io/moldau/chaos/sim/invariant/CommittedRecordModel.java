@@ -12,8 +12,10 @@ import io.moldau.metadata.ProducerEpoch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -40,6 +42,9 @@ final class CommittedRecordModel {
 
     private final List<UncleanElection> uncleanElections = new ArrayList<>();
     private final List<LostMarker> lostMarkers = new ArrayList<>();
+
+    /// The committed records that elections have removed.
+    private final Set<Long> removed = new HashSet<>();
 
     /// The uncommitted markers that logs had when they were loaded, by offset.
     private final TreeMap<Long, Long> loadedMarkers = new TreeMap<>();
@@ -116,6 +121,7 @@ final class CommittedRecordModel {
         inherited.clear();
         uncleanElections.clear();
         lostMarkers.clear();
+        removed.clear();
         loadedMarkers.clear();
     }
 
@@ -270,6 +276,7 @@ final class CommittedRecordModel {
         }
         lostTail = null;
         if (kept < committedEnd) {
+            Arrays.stream(committed, kept, committedEnd).forEach(removed::add);
             firstLostOffset = Math.min(firstLostOffset, kept);
             lostTail = new EpochEnd(epochs[committedEnd - 1], leader.logEndOffset());
         }
@@ -300,6 +307,12 @@ final class CommittedRecordModel {
                 hasCommitted(other, at) && other.record(at) != LogContentCache.UNREADABLE;
                 at++) {
             context.mark(Mark.ELECTION_COMPARES_RECORDS, true);
+            if (scenario.allowsUncleanElections()
+                    && at < elected.logEndOffset()
+                    && !hasCommitted(elected, at)
+                    && removed.contains(elected.record(at))) {
+                return; // Two records were acknowledged at this offset, and no log can have both.
+            }
             require(
                     hasCommitted(elected, at),
                     "acknowledged record missing: node %s is elected for partition %s without offset %s, which node %s has",
