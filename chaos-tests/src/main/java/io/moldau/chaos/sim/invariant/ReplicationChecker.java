@@ -144,9 +144,13 @@ public final class ReplicationChecker implements ReplicaView.Listener {
             // No other replica could lead, so this one leads despite its data loss.
             model.onUncleanElection(replica.leaderEpoch());
         }
-        // An upload may precede the next commit, and no follower reports that of an only replica.
+        // An upload or a read may precede the next commit, and no follower reports that of an only
+        // replica.
         boolean observesAtOnce =
-                scenario.hasTiering() || scenario.hasBackups() || scenario.replicas() == 1;
+                scenario.hasTiering()
+                        || scenario.hasBackups()
+                        || scenario.has(SimFault.POWER_CUT)
+                        || scenario.replicas() == 1;
         if (model.isAwaitingUncleanLeader()) {
             model.adoptLeaderLog(replica, latestImage);
             if (observesAtOnce) {
