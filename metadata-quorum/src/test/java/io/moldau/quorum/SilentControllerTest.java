@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.stub.StreamObserver;
+import io.moldau.metadata.Images;
 import io.moldau.proto.cluster.HeartbeatResponse;
 import io.moldau.proto.cluster.SessionRequest;
 import io.moldau.proto.cluster.SessionsGrpc.SessionsImplBase;
@@ -81,6 +82,34 @@ class SilentControllerTest {
                         .until(() ->
                                 quorum.commitTimes().entries() > afterRegistration
                                         || quorum.isLeader());
+            }
+        }
+    }
+
+    @Test
+    void aControllerWhoseFirstProbeThrowsStillFencesASilentNode(@TempDir Path temp) {
+        try (var cluster = new TestCluster(temp).bootstrap(2)) {
+            var leader = cluster.leader();
+            var silent = cluster.follower();
+            try (var controller = openController(silent);
+                    var session = openSession(silent, controller)) {
+                session.registered().join();
+            }
+            TestCluster.submitAndWait(leader, Images.unfence(silent.id, silent.quorum().image()));
+            assertThat(leader.quorum().image().node(silent.id).fenced()).isFalse();
+
+            try (var _ =
+                    QuorumController.open(
+                            leader.quorum(),
+                            leader.id,
+                            () -> {
+                                throw new IllegalStateException("not connected yet");
+                            },
+                            () -> ControllerSettings.DEFAULTS)) {
+                await().atMost(TIMEOUT)
+                        .until(() ->
+                                leader.quorum().image().node(silent.id).fenced()
+                                        || !leader.quorum().isLeader());
             }
         }
     }

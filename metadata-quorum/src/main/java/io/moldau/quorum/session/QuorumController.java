@@ -287,7 +287,7 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         role = new Role.Controller(term);
         membership = members();
         lastImage = image();
-        step(new ControllerEvent.Elected(lastImage, membership));
+
         long tickMs =
                 Math.clamp(
                         currentSettings.sessionTimeoutMs() / TICKS_PER_SESSION_TIMEOUT,
@@ -296,6 +296,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         tickTask =
                 thread.scheduleWithFixedDelay(
                         () -> runSafely(this::tick), tickMs, tickMs, TimeUnit.MILLISECONDS);
+        // Last, because a controller that has no ticks after a failed step would fence no node.
+        step(new ControllerEvent.Elected(lastImage, membership));
     }
 
     private void deactivate() {

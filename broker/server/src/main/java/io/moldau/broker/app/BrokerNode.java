@@ -175,7 +175,9 @@ public final class BrokerNode implements AutoCloseable {
                             backups == null ? null : backups.service(),
                             clock);
         }
-        clusterServices = new ClusterServices(config, node.settings(), quorum, replicas, failure);
+        clusterServices =
+                new ClusterServices(
+                        config, membership.link(), node.settings(), quorum, replicas, failure);
         add(components.add(clusterServices));
         var coordinators = add(CoordinatorSubsystem.open(node, replicas));
         var cluster = add(ClusterSubsystem.start(node, storage, admin::quorumProblem));

@@ -77,8 +77,11 @@ final class ClusterServices implements Subsystem, AutoCloseable {
 
     /// @param settings the dynamic settings, which the controller reads when it becomes active
     /// @param failure completed when the cluster rejects this incarnation of the node
+    /// @param openLink empty for a standalone node. The controller can become active before
+    ///   [#connect]
     ClusterServices(
             BrokerConfig config,
+            Optional<PeerLink> openLink,
             ConfigService settings,
             MetadataQuorum quorum,
             ReplicaManager replicaManager,
@@ -87,7 +90,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
         this.quorum = quorum;
         this.replicaManager = replicaManager;
         this.failure = failure;
-        this.channels = () -> link.orElseThrow().channels();
+        this.channels = () -> openLink.or(() -> link).orElseThrow().channels();
         this.controller =
                 QuorumController.open(
                         quorum,
