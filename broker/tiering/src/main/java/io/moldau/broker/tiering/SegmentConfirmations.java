@@ -147,7 +147,7 @@ final class SegmentConfirmations {
                     hasStarted.set(true);
                     return Activity.call(context.workers().maintenance(), () -> find(request, end))
                             .thenCompose(lost ->
-                                    lost.map(each -> onLost(entry, request, each))
+                                    lost.map(each -> onMissing(entry, request, each))
                                             .orElseGet(
                                                     () -> CompletableFuture.completedFuture(null)))
                             .whenComplete((_, _) -> request.result.complete(end.get()));
@@ -215,6 +215,17 @@ final class SegmentConfirmations {
                         sizes.getOrDefault(context.reader().keyOf(log, segment), -1L)
                                 != SegmentReader.objectBytes(segment))
                 .toList();
+    }
+
+    /// The metadata of a node that was paused can still have objects that the cluster has deleted.
+    private CompletableFuture<Void> onMissing(Entry entry, Request request, Loss loss) {
+        return context.commands()
+                .metadata()
+                .barrier()
+                .thenCompose(_ ->
+                        isRetained(request.log, loss.first().getEndOffset() - 1)
+                                ? onLost(entry, request, loss)
+                                : CompletableFuture.completedFuture(null));
     }
 
     /// The next search finds an object that was uploaded again.
