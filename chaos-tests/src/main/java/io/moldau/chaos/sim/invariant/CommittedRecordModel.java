@@ -310,8 +310,10 @@ final class CommittedRecordModel {
             if (scenario.allowsUncleanElections()
                     && at < elected.logEndOffset()
                     && !hasCommitted(elected, at)
-                    && removed.contains(elected.record(at))) {
-                return; // Two records were acknowledged at this offset, and no log can have both.
+                    && (awaitingUncleanLeader || removed.contains(elected.record(at)))) {
+                // Two records were acknowledged at this offset, or an earlier unclean election
+                // whose leader never started has replaced it. No log can have both.
+                return;
             }
             require(
                     hasCommitted(elected, at),
