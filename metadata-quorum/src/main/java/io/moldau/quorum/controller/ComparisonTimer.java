@@ -89,8 +89,9 @@ final class ComparisonTimer {
                     .addKeyValue("partition", new TopicPartition(topic.name(), index))
                     .addKeyValue("leader", after.leader())
                     .addKeyValue("offset", loss.firstOffset())
+                    .addKeyValue("logEndOffset", loss.endOffset())
                     .log(
-                            "elected the replica with the best log; acknowledged records from this offset on may be lost");
+                            "elected the replica with the best log; acknowledged records from this offset on may be lost, and committed offsets beyond the log end offset were lowered");
         }
         var comparison = after.comparison();
         if (comparison == null

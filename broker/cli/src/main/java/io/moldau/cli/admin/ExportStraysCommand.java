@@ -72,7 +72,14 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
                             .truncatedTo(ChronoUnit.SECONDS)
                             .toString());
         }
-        print(table, "No replica has kept lost records of this topic.");
+        print(table, noCopies());
+    }
+
+    private String noCopies() {
+        return node == null
+                ? "No replica has kept lost records of this topic."
+                : "Found no lost records of this topic on node %s. Omit --node to search all nodes."
+                        .formatted(node);
     }
 
     /// A node has several copies from one offset only after several elections, so they differ.
@@ -108,10 +115,7 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
                 offset = page.nextOffset();
             }
         }
-        printNotice(
-                strays.isEmpty()
-                        ? "No replica has kept lost records of this topic."
-                        : "Exported %s records.".formatted(records));
+        printNotice(strays.isEmpty() ? noCopies() : "Exported %s records.".formatted(records));
         if (isCorrupt) {
             throw CliException.failure(
                     "Some records were skipped after a corrupt batch. Try another copy with --node; --list shows them.");
