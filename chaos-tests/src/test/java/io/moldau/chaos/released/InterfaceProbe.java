@@ -9,7 +9,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -79,6 +81,18 @@ final class InterfaceProbe {
         record(line, cli.run(line + " --format json -b " + bootstrap));
     }
 
+    /// Like [#run], for a command that does not connect to a cluster.
+    void runOffline(String line) throws Exception {
+        record(line, cli.run(line + " --format json"));
+    }
+
+    /// Runs a check that prints its findings and exits with this status.
+    void runFailingCheck(String line, int status) throws Exception {
+        assertThat(record(line, cli.run(line + " --format json -b " + bootstrap), status))
+                .as(line)
+                .isTrue();
+    }
+
     /// Repeats a command until it prints a field, because an empty result would compare nothing.
     void query(String line) {
         await(line)
@@ -98,7 +112,11 @@ final class InterfaceProbe {
     }
 
     private boolean record(String line, VersionedCli.Result result) throws IOException {
-        assertThat(result.exitStatus()).as("%s: %s", line, result).isZero();
+        return record(line, result, 0);
+    }
+
+    private boolean record(String line, VersionedCli.Result result, int status) throws IOException {
+        assertThat(result.exitStatus()).as("%s: %s", line, result).isEqualTo(status);
         linesRun.add(line);
         // File names differ between the two versions' runs.
         return names.addJsonFields(line.replaceAll(" /\\S+", ""), result.out());
@@ -106,11 +124,24 @@ final class InterfaceProbe {
 
     /// Requests a route and adds it with its status and content type.
     void request(String route) throws IOException, InterruptedException {
+        send(route, HttpRequest.newBuilder());
+    }
+
+    void requestAs(String user, String password, String route)
+            throws IOException, InterruptedException {
+        var credentials =
+                Base64.getEncoder()
+                        .encodeToString((user + ":" + password).getBytes(StandardCharsets.UTF_8));
+        send(route, HttpRequest.newBuilder().header("Authorization", "Basic " + credentials));
+    }
+
+    private void send(String route, HttpRequest.Builder request)
+            throws IOException, InterruptedException {
         var uri = URI.create("http://127.0.0.1:" + adminPort + route);
         try (var client = HttpClient.newHttpClient()) {
             var response =
                     client.send(
-                            HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(),
+                            request.uri(uri).timeout(TIMEOUT).build(),
                             HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).as("%s: %s", route, response.body()).isIn(200, 503);
             var type = response.headers().firstValue("Content-Type").orElseThrow();

@@ -13,9 +13,12 @@ import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.BrokerProcess.Launch;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(600)
 class ReleasedInterfaceIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final int EXIT_CHECK_FAILED = 13;
     private static final String PASSWORD = "password-of-alice";
 
     /// The routes are requested without credentials from a node with an authorizer.
@@ -95,6 +99,64 @@ class ReleasedInterfaceIT {
                     "topics purge",
                     "topics trash");
 
+    /// These also need input, tiered segments, a second store, or a particular backup.
+    private static final Set<String> NOT_RUN_IN_LEVEL_14 =
+            Set.of(
+                    "backup cancel",
+                    "backup delete",
+                    "check",
+                    "dev",
+                    "groups redrive",
+                    "groups topology",
+                    "import",
+                    "link create",
+                    "link delete",
+                    "link pause",
+                    "link promote",
+                    "link resume",
+                    "link reverse",
+                    "link status",
+                    "link verify",
+                    "produce",
+                    "profiles list",
+                    "recover",
+                    "remote download",
+                    "remote move",
+                    "strays list",
+                    "strays remove");
+
+    private static final Map<Release, Set<String>> NOT_RUN =
+            Map.of(Release.LEVEL_7, NOT_RUN_IN_LEVEL_7, Release.LEVEL_14, NOT_RUN_IN_LEVEL_14);
+
+    /// The schemas of all routes of the admin API are compared as fields of `openapi.json`.
+    private static final List<String> ROUTES_OF_LEVEL_14 =
+            List.of(
+                    "/client-usage",
+                    "/acl-denials",
+                    "/expiring-offsets",
+                    "/groups/billing/rebalances",
+                    "/groups/billing/offset-history",
+                    "/api/v1/acls",
+                    "/api/v1/acls/denials",
+                    "/api/v1/balancer",
+                    "/api/v1/clients",
+                    "/api/v1/cluster",
+                    "/api/v1/cluster/configs",
+                    "/api/v1/groups",
+                    "/api/v1/groups/billing",
+                    "/api/v1/groups/billing/offsets",
+                    "/api/v1/quotas",
+                    "/api/v1/session",
+                    "/api/v1/topics",
+                    "/api/v1/topics/orders",
+                    "/api/v1/topics/orders/configs",
+                    "/api/v1/topics/orders/partitions",
+                    "/api/v1/topics/orders/producers",
+                    "/api/v1/topics/orders/records?from=oldest",
+                    "/api/v1/topics/orders/segments",
+                    "/api/v1/transactions",
+                    "/api/v1/users");
+
     private static final List<String> ROUTES =
             List.of(
                     "/livez",
@@ -110,7 +172,7 @@ class ReleasedInterfaceIT {
                     "/past?group=billing");
 
     @ParameterizedTest
-    @EnumSource(names = {"LEVEL_4", "LEVEL_7"})
+    @EnumSource(names = {"LEVEL_4", "LEVEL_7", "LEVEL_14"})
     void nothingThatProgramsSeeInTheReleaseIsMissing(Release release) throws Exception {
         var versions = ReleasedVersion.install("interface-" + release, release);
 
@@ -151,7 +213,10 @@ class ReleasedInterfaceIT {
                 Files.writeString(
                         home.resolve("node.properties"),
                         settings(home.resolve("data"), port, saslPort, adminPort)
-                                + (version == Version.CURRENT ? OPEN_PAGES : ""));
+                                + (version == Version.CURRENT || release == Release.LEVEL_14
+                                        ? OPEN_PAGES
+                                        : "")
+                                + (release == Release.LEVEL_14 ? storeSettings(home) : ""));
         var passwordFile = Files.writeString(home.resolve("password"), PASSWORD);
         versions.select(version);
         var launch =
@@ -165,14 +230,20 @@ class ReleasedInterfaceIT {
             node.awaitServing();
             createState(probe, node.bootstrap(), passwordFile);
             sendDeniedRequest(saslPort);
-            queryWithClientsConnected(probe, node.bootstrap());
-            if (release == Release.LEVEL_7) {
+            if (release == Release.LEVEL_14) {
+                probe.run("users add operator --password-file " + passwordFile);
+            }
+            queryWithClientsConnected(release, probe, node.bootstrap());
+            if (release == Release.LEVEL_14) {
+                runCommandsOfLevel14(probe, settings);
+            }
+            if (release != Release.LEVEL_4) {
                 runCommandsOfLevel7(probe);
             }
             runRemainingCommands(probe, passwordFile);
             if (version == Version.RELEASED) {
                 assertThat(probe.commandsNotRun())
-                        .isEqualTo(release == Release.LEVEL_7 ? NOT_RUN_IN_LEVEL_7 : Set.of());
+                        .isEqualTo(NOT_RUN.getOrDefault(release, Set.of()));
             }
             return probe.names();
         }
@@ -187,10 +258,22 @@ class ReleasedInterfaceIT {
         admin.listen=127.0.0.1:%s
         sasl.enabled.mechanisms=SCRAM-SHA-512
         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
-        super.users=User:ANONYMOUS
+        super.users=User:ANONYMOUS;User:operator
         group.initial.rebalance.delay.ms=0
         """
                 .formatted(data, port, saslPort, AcceptanceSupport.freePort(), adminPort);
+    }
+
+    private static String storeSettings(Path home) throws IOException {
+        var key =
+                Base64.getEncoder()
+                        .encodeToString(
+                                "a key of 32 bytes for this test."
+                                        .getBytes(StandardCharsets.UTF_8));
+        return "remote.storage.url=%s%nbackup.key.file=%s%n"
+                .formatted(
+                        Files.createDirectories(home.resolve("store")).toUri(),
+                        Files.writeString(home.resolve("backup.key"), key));
     }
 
     private static void createState(InterfaceProbe probe, String bootstrap, Path passwordFile)
@@ -232,8 +315,8 @@ class ReleasedInterfaceIT {
     }
 
     /// Runs the queries while the group has a member and a transaction is open.
-    private static void queryWithClientsConnected(InterfaceProbe probe, String bootstrap)
-            throws Exception {
+    private static void queryWithClientsConnected(
+            Release release, InterfaceProbe probe, String bootstrap) throws Exception {
         var producerConfig =
                 Map.<String, Object>of(
                         "bootstrap.servers",
@@ -271,6 +354,11 @@ class ReleasedInterfaceIT {
             for (var route : ROUTES) {
                 probe.request(route);
             }
+            if (release == Release.LEVEL_14) {
+                for (var route : ROUTES_OF_LEVEL_14) {
+                    probe.requestAs("operator", PASSWORD, route);
+                }
+            }
             probe.run("transactions abort payments");
         }
     }
@@ -291,6 +379,33 @@ class ReleasedInterfaceIT {
         probe.run("topics delete orders");
 
         probe.query("topics undelete orders");
+    }
+
+    private static void runCommandsOfLevel14(InterfaceProbe probe, Path settings) throws Exception {
+        probe.run("backup create");
+        probe.query("backup list");
+        probe.query("backup describe");
+        probe.runOffline("backup verify --config " + settings);
+        probe.run("backup restore --topic orders --as restored --expired keep");
+        probe.query("remote status");
+        probe.run("remote strays");
+        probe.run("remote take-over --dry-run");
+        probe.runOffline("remote list --config " + settings);
+        probe.request("/metrics"); // Now with those of backups.
+        probe.runFailingCheck("cluster check", EXIT_CHECK_FAILED);
+        probe.run("nodes check-removal --keep 127.0.0.1");
+        probe.run("nodes check-restart");
+        probe.query("topics trim orders --partition 0 --before 1");
+        probe.query("topics empty orders");
+        probe.run(
+                "apply "
+                        + Files.writeString(
+                                settings.resolveSibling("apply.json"),
+                                "{\"topics\": [{\"name\": \"applied\"}]}"));
+        probe.run("configs set brokers topic.trash.retention.ms=3600000");
+        probe.run("topics delete restored");
+        probe.query("topics trash");
+        probe.run("topics purge restored");
     }
 
     private static void runRemainingCommands(InterfaceProbe probe, Path passwordFile)
