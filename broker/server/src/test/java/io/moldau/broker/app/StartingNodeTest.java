@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
@@ -33,6 +34,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -72,7 +74,7 @@ class StartingNodeTest {
     }
 
     /// kcat exits if its only connection is closed.
-    @Test
+    @RepeatedTest(3)
     void theFirstConnectionGetsMetadataWithTheNode() throws Exception {
         var settings =
                 Map.of(
@@ -82,17 +84,24 @@ class StartingNodeTest {
                         directory.toString(),
                         "admin.listen",
                         "none");
-        var response = new FutureTask<>(this::requestMetadataOnce);
+        var isConnecting = new CompletableFuture<Void>();
+        var response =
+                new FutureTask<>(() -> requestMetadataOnce(() -> isConnecting.complete(null)));
         var options =
                 new StartOptions(
-                        () -> Thread.ofPlatform().start(response), false, (router, _) -> router);
+                        () -> {
+                            Thread.ofPlatform().start(response);
+                            isConnecting.join();
+                        },
+                        false,
+                        (router, _) -> router);
 
         try (var _ = InProcessNodes.startNode(settings, List.of(), Clock.system(), options)) {
             assertThat(response.get().brokers()).hasSize(1);
         }
     }
 
-    private MetadataResponse requestMetadataOnce() throws IOException {
+    private MetadataResponse requestMetadataOnce(Runnable onRefused) throws IOException {
         var header = new RequestHeader(ApiKeys.METADATA, (short) 4, "first", 0);
         var request =
                 Utils.toArray(
@@ -103,7 +112,10 @@ class StartingNodeTest {
                 await().atMost(TestNodes.TIMEOUT)
                         .pollInSameThread()
                         .pollInterval(Duration.ofNanos(1))
-                        .ignoreException(ConnectException.class)
+                        .ignoreExceptionsMatching(failure -> {
+                            onRefused.run();
+                            return failure instanceof ConnectException;
+                        })
                         .until(
                                 () -> new Socket(InetAddress.getLoopbackAddress(), port),
                                 Socket::isConnected)) {
