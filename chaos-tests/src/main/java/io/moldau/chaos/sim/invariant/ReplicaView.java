@@ -263,8 +263,13 @@ public final class ReplicaView {
         log = open;
         listener.onLogChanged(this);
         // An unclean election may have invalidated the restored high watermark, so it is checked
-        // only in scenarios without unclean elections.
-        boolean checksRestoredHighWatermark = !context.scenario().mayLoseCommitted();
+        // only in scenarios without unclean elections. After a power cut, that of a leader is
+        // valid.
+        boolean checksRestoredHighWatermark =
+                !context.scenario().mayLoseCommitted()
+                        || (open != null
+                                && isLeader()
+                                && !context.scenario().allowsUncleanElections());
         highWatermark = checksRestoredHighWatermark || open == null ? 0 : observed.highWatermark();
         if (open != null) {
             contents.reset(open.logStartOffset());
