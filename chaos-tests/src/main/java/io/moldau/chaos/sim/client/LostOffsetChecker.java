@@ -74,10 +74,12 @@ public final class LostOffsetChecker {
         long is = offsetAt(cluster.metadata().latestIndex());
         // A leader that has failed again since its report may have lost more.
         if (node.isAlive()
-                && node.nodeEpoch() == image.node(node.id()).nodeEpoch()
+                && node.nodeEpoch() == Objects.requireNonNull(image.node(node.id())).nodeEpoch()
                 && elected.log() != null
                 && elected.hasCurrentTopicId()) {
-            var tier = image.tieredLogs().log(image.topic(Scenario.TOPIC).id(), 0);
+            var tier =
+                    image.tieredLogs()
+                            .log(Objects.requireNonNull(image.topic(Scenario.TOPIC)).id(), 0);
             long end = Math.max(elected.logEndOffset(), tier == null ? 0 : tier.getEndOffset());
             cluster.context().mark(Mark.COMMITTED_OFFSET_IS_BEYOND_LOG, was > end);
             InvariantViolation.require(

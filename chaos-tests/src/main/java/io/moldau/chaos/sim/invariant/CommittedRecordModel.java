@@ -299,6 +299,12 @@ final class CommittedRecordModel {
 
     /// Checks that an elected replica has every committed record that another replica still has.
     void checkHasAllOf(ReplicaView elected, ReplicaView other) {
+        long last = Math.min(elected.logEndOffset(), other.logEndOffset()) - 1;
+        if (scenario.allowsUncleanElections()
+                && awaitingUncleanLeader
+                && !elected.log().epochOf(last).equals(other.log().epochOf(last))) {
+            return; // An unclean election whose leader never started has chosen between the two.
+        }
         long from =
                 Math.max(
                         requestedDeletionEnd,
@@ -310,10 +316,8 @@ final class CommittedRecordModel {
             if (scenario.allowsUncleanElections()
                     && at < elected.logEndOffset()
                     && !hasCommitted(elected, at)
-                    && (awaitingUncleanLeader || removed.contains(elected.record(at)))) {
-                // Two records were acknowledged at this offset, or an earlier unclean election
-                // whose leader never started has replaced it. No log can have both.
-                return;
+                    && removed.contains(elected.record(at))) {
+                return; // Two records were acknowledged at this offset, and no log can have both.
             }
             require(
                     hasCommitted(elected, at),

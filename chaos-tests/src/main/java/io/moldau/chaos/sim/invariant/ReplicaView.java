@@ -333,7 +333,11 @@ public final class ReplicaView {
     /// Returns whether the high watermark may come from a leader that an unclean election has
     /// deposed, which this replica has only just learned.
     private boolean mayHaveStaleHighWatermark() {
-        return context.scenario().mayLoseCommitted() && !isLeader() && leaderEpoch() != lastEpoch;
+        // No leader outlives a power cut.
+        boolean mayBeDeposed =
+                context.scenario().allowsUncleanElections()
+                        || (context.scenario().mayLoseCommitted() && activeLeaderEpoch == NONE);
+        return mayBeDeposed && !isLeader() && leaderEpoch() != lastEpoch;
     }
 
     private void trace(int eventType, long value, String verb) {
