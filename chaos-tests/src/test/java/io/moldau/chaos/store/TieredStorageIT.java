@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ReplicaInfo;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.common.TopicPartition;
@@ -135,6 +136,7 @@ class TieredStorageIT {
     /// Kills the leader of a partition, and starts it again once another node leads.
     private void killLeader(ClusterProcess cluster, ClusterMonitor monitor, int partition) {
         awaitInSync(monitor);
+        awaitFirstUploads(monitor);
         int leader = monitor.latest().partitions().get(partition).leaderId();
         cluster.node(leader).kill();
         await("another leader")
@@ -146,6 +148,25 @@ class TieredStorageIT {
                                 .isPresent());
         cluster.node(leader).launch();
         print("killed node " + leader);
+    }
+
+    /// A leader closes its segment early for a first upload while a follower is offline. The
+    /// segments of the other follower would then end at other offsets, so that it rightly keeps one
+    /// more.
+    private static void awaitFirstUploads(ClusterMonitor monitor) {
+        for (int i = 0; i < PARTITIONS; i++) {
+            var partition = new TopicPartition(TOPIC, i);
+            await("the first upload of " + partition)
+                    .atMost(TIMEOUT)
+                    .until(() ->
+                            monitor.admin()
+                                            .listOffsets(
+                                                    Map.of(partition, OffsetSpec.latestTiered()))
+                                            .partitionResult(partition)
+                                            .get()
+                                            .offset()
+                                    >= 0);
+        }
     }
 
     private static void awaitInSync(ClusterMonitor monitor) {
