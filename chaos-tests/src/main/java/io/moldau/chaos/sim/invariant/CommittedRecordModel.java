@@ -12,10 +12,8 @@ import io.moldau.metadata.ProducerEpoch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,9 +40,6 @@ final class CommittedRecordModel {
 
     private final List<UncleanElection> uncleanElections = new ArrayList<>();
     private final List<LostMarker> lostMarkers = new ArrayList<>();
-
-    /// The committed records that elections have removed.
-    private final Set<Long> removed = new HashSet<>();
 
     /// The uncommitted markers that logs had when they were loaded, by offset.
     private final TreeMap<Long, Long> loadedMarkers = new TreeMap<>();
@@ -121,7 +116,7 @@ final class CommittedRecordModel {
         inherited.clear();
         uncleanElections.clear();
         lostMarkers.clear();
-        removed.clear();
+
         loadedMarkers.clear();
     }
 
@@ -276,7 +271,7 @@ final class CommittedRecordModel {
         }
         lostTail = null;
         if (kept < committedEnd) {
-            Arrays.stream(committed, kept, committedEnd).forEach(removed::add);
+
             firstLostOffset = Math.min(firstLostOffset, kept);
             lostTail = new EpochEnd(epochs[committedEnd - 1], leader.logEndOffset());
         }
@@ -298,12 +293,15 @@ final class CommittedRecordModel {
     }
 
     /// Checks that an elected replica has every committed record that another replica still has.
-    void checkHasAllOf(ReplicaView elected, ReplicaView other) {
+    ///
+    /// @param wasInSync whether `other` is an eligible or last in-sync replica
+    void checkHasAllOf(ReplicaView elected, ReplicaView other, boolean wasInSync) {
         long last = Math.min(elected.logEndOffset(), other.logEndOffset()) - 1;
         if (scenario.allowsUncleanElections()
-                && awaitingUncleanLeader
+                && !wasInSync
+                && last >= Math.max(elected.logStartOffset(), other.logStartOffset())
                 && !elected.log().epochOf(last).equals(other.log().epochOf(last))) {
-            return; // An unclean election whose leader never started has chosen between the two.
+            return; // The logs have diverged, and either or both may have acknowledged records.
         }
         long from =
                 Math.max(
@@ -313,12 +311,6 @@ final class CommittedRecordModel {
                 hasCommitted(other, at) && other.record(at) != LogContentCache.UNREADABLE;
                 at++) {
             context.mark(Mark.ELECTION_COMPARES_RECORDS, true);
-            if (scenario.allowsUncleanElections()
-                    && at < elected.logEndOffset()
-                    && !hasCommitted(elected, at)
-                    && removed.contains(elected.record(at))) {
-                return; // Two records were acknowledged at this offset, and no log can have both.
-            }
             require(
                     hasCommitted(elected, at),
                     "acknowledged record missing: node %s is elected for partition %s without offset %s, which node %s has",

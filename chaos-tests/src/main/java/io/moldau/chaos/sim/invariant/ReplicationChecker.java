@@ -365,7 +365,11 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                             : endsWait && !hasAnswered;
             var other = mayBeOmitted ? null : replicaLookup.of(node, logIndex);
             if (isReadable(elected) && isReadable(other)) {
-                models.get(logIndex).checkHasAllOf(elected, other);
+                boolean wasInSync =
+                        before.elr().contains(id)
+                                || (before.comparison() != null
+                                        && before.comparison().lastInSync().contains(id));
+                models.get(logIndex).checkHasAllOf(elected, other, wasInSync);
             }
         }
     }
