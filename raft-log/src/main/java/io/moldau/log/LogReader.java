@@ -34,7 +34,8 @@ record LogReader(LogSegments segments, RecentPositions positions) {
                 }
                 boolean isSearched = position != positions.find(offset);
                 int validBytes = scrubber.validBytes(i, position, length, offset, isSearched);
-                return emptyRead.with(segment.slice(position, validBytes));
+                return emptyRead.with(
+                        segment.slice(position, validBytes), segments.endOffset(i, end) < limit);
             }
             scrubber.checkHeaders(i, position, 0);
             if (segments.endOffset(i, end) >= limit) {

@@ -57,6 +57,7 @@ public final class FetchItem {
     private long divergingEndOffset = -1;
     private @Nullable FileSlice slice;
     private boolean isRemote;
+    private boolean hasLaterSegment;
     private boolean isStoreError;
     private @Nullable RemoteChunk finishedChunk; // If the slice reaches its end.
     private @Nullable CompletableFuture<?> remoteLoad;
@@ -134,6 +135,13 @@ public final class FetchItem {
         return more;
     }
 
+    /// Returns true if the item has records of a segment or a chunk that others follow. Only the
+    /// next fetch can return those, so a wait for more bytes would slow down a consumer that is
+    /// behind.
+    boolean isBehind() {
+        return slice != null && (hasLaterSegment || isRemote);
+    }
+
     /// Returns true if future records could add to the result.
     boolean canGrow() {
         return !mustRespondNow() && remainingBytes > 0;
@@ -183,6 +191,7 @@ public final class FetchItem {
                         : highWatermark;
         this.aborted = List.of();
         this.isRemote = false;
+        this.hasLaterSegment = false;
         this.isStoreError = false;
         this.finishedChunk = null;
         this.remoteLoad = null;
@@ -238,6 +247,7 @@ public final class FetchItem {
                             ? log.transactions().abortedIn(read, lastStableOffset)
                             : List.of();
             slice = copyIfSmall(read.slice());
+            hasLaterSegment = read.hasLaterSegment();
             remainingBytes = bytesMax < 0 ? 0 : Math.max(1, bytesMax) - sizeBytes();
         } catch (OffsetOutOfRangeException e) {
             outOfRange();

@@ -300,7 +300,7 @@ public final class FetchJob {
         }
         long bytes = 0;
         for (var item : items) {
-            if (item.mustRespondNow()) {
+            if (item.mustRespondNow() || item.isBehind()) {
                 return true;
             }
             bytes += item.sizeBytes();

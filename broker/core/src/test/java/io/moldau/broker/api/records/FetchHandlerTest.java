@@ -9,6 +9,7 @@ import io.moldau.broker.partition.OffsetsTopicCopy;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.log.LogConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -217,6 +218,18 @@ class FetchHandlerTest {
         // then
         var fetched = only(waiting.orTimeout(10, TimeUnit.SECONDS).join());
         assertThat(fetched.records().sizeInBytes()).isGreaterThan(5_000);
+        release(fetched);
+    }
+
+    @Test
+    void doesNotWaitForMinBytesWhileALaterSegmentHasRecords() {
+        fixture.createTopic("t", 1, LogConfig.defaults().with("segment.bytes", "1000"));
+        append("t", 0, "a".repeat(600));
+        append("t", 0, "b".repeat(600));
+
+        var fetched = only(fetch(request(600_000, "t", 0).setMinBytes(1_000)));
+
+        assertThat(fetched.records().sizeInBytes()).isBetween(600, 1_000);
         release(fetched);
     }
 
