@@ -54,7 +54,7 @@ final class JavaProducerDriver implements ProducerDriver {
 
     @Override
     public void begin() {
-        producer.beginTransaction();
+        runIfUsable(producer::beginTransaction);
     }
 
     @Override
@@ -93,7 +93,17 @@ final class JavaProducerDriver implements ProducerDriver {
 
     @Override
     public void abort() {
-        producer.abortTransaction();
+        runIfUsable(producer::abortTransaction);
+    }
+
+    /// After an outage, an abort can return while the client is still bumping its epoch. It then
+    /// rejects these calls.
+    private static void runIfUsable(Runnable call) {
+        try {
+            call.run();
+        } catch (IllegalStateException e) {
+            throw new KafkaException("the producer must be replaced: " + e.getMessage(), e);
+        }
     }
 
     @Override
