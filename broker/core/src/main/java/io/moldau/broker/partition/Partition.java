@@ -411,6 +411,19 @@ public final class Partition implements MovableLog, AppendTarget {
         }
     }
 
+    /// Like [#query], for a response that only the leader may give. That the metadata names this
+    /// node does not suffice: until a restarted node has registered, its log may lack committed
+    /// records. Must run on the shard thread.
+    public <T> T queryAsLeader(Function<PartitionLog, T> query, Function<Errors, T> onError) {
+        if (!replica.isLeader()) {
+            return onError.apply(
+                    replica.isOfflineLeader()
+                            ? Errors.KAFKA_STORAGE_ERROR
+                            : Errors.NOT_LEADER_OR_FOLLOWER);
+        }
+        return query(query, onError.apply(Errors.KAFKA_STORAGE_ERROR));
+    }
+
     /// Opens the log if necessary, because retention also applies to idle partitions.
     @Override
     public boolean maintain() {

@@ -134,8 +134,10 @@ public final class Replica {
     /// Returns true if the high watermark may be reported to consumers. A new leader must first
     /// catch up with what earlier leaders committed.
     public boolean isHighWatermarkCurrent() {
-        return !(roleManager.currentRole() instanceof LeaderRole leader)
-                || leader.isHighWatermarkCurrent();
+        var role = roleManager.currentRole();
+        return role instanceof LeaderRole leader
+                ? leader.isHighWatermarkCurrent()
+                : role.isLeader();
     }
 
     /// Appends a client's records. This replica must be the leader.

@@ -161,7 +161,7 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
 
     private static CompletableFuture<ListOffsetsPartitionResponse> find(
             Partition partition, ListOffsetsPartition query, boolean committedOnly) {
-        return partition.query(
+        return partition.queryAsLeader(
                 log -> {
                     if (needsHighWatermark(query.timestamp())
                             && !partition.isHighWatermarkCurrent()) {
@@ -182,8 +182,7 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
                                             : partitionError(
                                                     query, PartitionTier.errorOf(failure)));
                 },
-                CompletableFuture.completedFuture(
-                        partitionError(query, Errors.KAFKA_STORAGE_ERROR)));
+                error -> CompletableFuture.completedFuture(partitionError(query, error)));
     }
 
     /// @param pendingStart the start offset if [PartitionTier#isStartPending], otherwise -1

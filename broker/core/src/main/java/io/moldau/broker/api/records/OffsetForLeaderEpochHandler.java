@@ -73,13 +73,13 @@ public record OffsetForLeaderEpochHandler(ReplicaManager replicaManager)
     }
 
     private static CompletableFuture<EpochEnd> findIn(Partition partition, int leaderEpoch) {
-        return partition.query(
+        return partition.queryAsLeader(
                 log ->
                         partition
                                 .tier()
                                 .visibleEndFor(
                                         log, leaderEpoch, partition.leadership().leaderEpoch()),
-                CompletableFuture.failedFuture(Errors.KAFKA_STORAGE_ERROR.exception()));
+                error -> CompletableFuture.failedFuture(error.exception()));
     }
 
     @Override
