@@ -9,10 +9,15 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
+import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.Reassignment;
+import io.moldau.metadata.MetadataCommand.ReportLogs;
+import io.moldau.metadata.MetadataCommand.ReportedLog;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.LogRange;
 import io.moldau.quorum.controller.ControllerSettings;
 import io.moldau.quorum.controller.HealthSettings;
 import io.moldau.quorum.session.NodeRegistration;
@@ -22,6 +27,7 @@ import io.moldau.quorum.session.SessionService;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +139,24 @@ class ThreeNodeControllerTest {
         session.registered().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
     }
 
+    /// These nodes have no replicas, which would report the logs of the topic `single`.
+    private static void reportLogs(TestCluster.Node controller, int nodeId, long... endOffsets) {
+        var image = controller.quorum().image();
+        var logs = new ArrayList<ReportedLog>();
+        for (int i = 0; i < endOffsets.length; i++) {
+            var partition =
+                    new ComparedPartition(
+                            new PartitionId(Images.id(2), i),
+                            image.partition("single", i).leaderEpoch());
+            var epochs =
+                    endOffsets[i] == 0
+                            ? List.<LogRange.Epoch>of()
+                            : List.of(new LogRange.Epoch(0, 0));
+            logs.add(new ReportedLog(partition, new LogRange(0, 0, endOffsets[i], epochs), null));
+        }
+        submitAndWait(controller, new ReportLogs(nodeId, Images.epoch(nodeId, image), 0, logs));
+    }
+
     private void kill(TestCluster.Node node) {
         node.kill();
         sessions.remove(node.id).close();
@@ -188,6 +212,8 @@ class ThreeNodeControllerTest {
         // when
         openSession(source, false, (name, _) -> name.partition() == 0);
         awaitEligible(controller, source.id);
+        reportLogs(controller, source.id, 0, 10);
+        reportLogs(controller, controller.id, 5, 5);
 
         // then
         assertThat(controller.quorum().image().topic("single").partitions())
@@ -227,9 +253,11 @@ class ThreeNodeControllerTest {
         // when
         openSession(source, false, (name, _) -> name.topic().equals("single"));
         awaitEligible(controller, source.id);
+        reportLogs(controller, source.id, 0);
         int leaderMeanwhile = controller.quorum().image().partition("single", 0).leader();
         openSession(target, false, (_, _) -> false);
         awaitEligible(controller, target.id);
+        reportLogs(controller, target.id, 5);
 
         // then
         assertThat(leaderMeanwhile).isEqualTo(PartitionImage.NO_LEADER);
