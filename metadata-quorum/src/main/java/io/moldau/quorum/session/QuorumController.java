@@ -287,7 +287,6 @@ public final class QuorumController implements SessionHost, AutoCloseable {
         role = new Role.Controller(term);
         membership = members();
         lastImage = image();
-
         long tickMs =
                 Math.clamp(
                         currentSettings.sessionTimeoutMs() / TICKS_PER_SESSION_TIMEOUT,

@@ -26,7 +26,6 @@ public final class LeaderElectionWait {
     private LeaderElectionWait(
             MetadataAccess metadata, Supplier<Stream<TopicImage>> requestedTopics) {
         this.metadata = metadata;
-
         this.requestedTopics = requestedTopics;
     }
 

@@ -79,7 +79,6 @@ public final class LeadershipCondition {
     }
 
     private void onTimer() {
-
         if (remainingMs <= 0) {
             done.complete(true);
         }

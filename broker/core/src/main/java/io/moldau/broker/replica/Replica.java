@@ -298,7 +298,7 @@ public final class Replica {
 
     /// Stores new metadata, which [#applyMetadata()] applies later. May be called from any thread.
     public void updateView(PartitionView next) {
-        var tier = tier();
+        var tier = view().tier();
         if (tier != null
                 && (next.tier() == null || next.tier().getGeneration() != tier.getGeneration())) {
             tieringEndedAtMs = context.nowMs();
