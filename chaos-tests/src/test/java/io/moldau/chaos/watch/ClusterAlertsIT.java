@@ -95,8 +95,10 @@ class ClusterAlertsIT {
         prometheus.awaitFiring("MoldauUncleanLeader");
 
         cluster.node(AHEAD).start();
-        // This alert has a ten-minute window, so it is still firing.
-        prometheus.awaitOnly("MoldauUncleanLeader");
+        // The node keeps the acknowledged record that it must truncate.
+        prometheus.awaitFiring("MoldauStrayPartitions");
+        // The other alert has a ten-minute window, so it is still firing.
+        prometheus.awaitOnly("MoldauStrayPartitions", "MoldauUncleanLeader");
         prometheus.assertNoUnexpectedAlerts();
     }
 
