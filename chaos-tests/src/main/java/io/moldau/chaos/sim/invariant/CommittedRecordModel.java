@@ -297,7 +297,10 @@ final class CommittedRecordModel {
     /// @param wasInSync whether `other` is an eligible or last in-sync replica
     void checkHasAllOf(ReplicaView elected, ReplicaView other, boolean wasInSync) {
         long last = Math.min(elected.logEndOffset(), other.logEndOffset()) - 1;
-        if (scenario.allowsUncleanElections()
+        // The model has only the offsets of a compacted log, so it cannot tell the records that an
+        // earlier election has removed from those that replaced them.
+        boolean mayHaveRemoved = partition == scenario.compactedLog() && last >= firstLostOffset;
+        if ((scenario.allowsUncleanElections() || mayHaveRemoved)
                 && !wasInSync
                 && last >= Math.max(elected.logStartOffset(), other.logStartOffset())
                 && !elected.log().epochOf(last).equals(other.log().epochOf(last))) {
