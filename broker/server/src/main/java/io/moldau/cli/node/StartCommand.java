@@ -90,6 +90,7 @@ public class StartCommand extends MoldauCommand {
         config.warnings().forEach(warning -> LOGGER.atWarn().log(warning));
         PendingImport.outdatedWarning(config.metadataDir()).ifPresent(LOGGER::warn);
         RemoteJmx.warning(System.getProperties()).ifPresent(LOGGER::warn);
+        var _ = VirtualThreadWatchdog.start();
         var shutdown = new ShutdownOnSignal();
         shutdown.install();
         var service = ServiceStatus.ofThisProcess();

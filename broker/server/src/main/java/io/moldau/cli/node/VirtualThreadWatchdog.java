@@ -1,0 +1,57 @@
+package io.moldau.cli.node;
+
+import io.moldau.env.DaemonThreads;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import jdk.management.VirtualThreadSchedulerMXBean;
+import org.jspecify.annotations.NullMarked;
+
+/// Adds a carrier thread while virtual threads wait and all carriers stay occupied.
+///
+/// A virtual thread keeps its carrier while it loads a class. If all carriers then wait for a
+/// monitor that an unmounted virtual thread holds or is next to get, that thread never runs, and
+/// nothing in the process can load a class any more.
+@NullMarked
+final class VirtualThreadWatchdog implements Runnable {
+    private static final long INTERVAL_MS = 500;
+
+    /// The default of `jdk.virtualThreadScheduler.maxPoolSize`.
+    private static final int CARRIERS_MAX = 256;
+
+    private VirtualThreadWatchdog() {}
+
+    /// Returns the watchdog's thread, which ends when it is interrupted.
+    static Thread start() {
+        return DaemonThreads.named("carrier-watchdog").start(new VirtualThreadWatchdog());
+    }
+
+    /// Uses only classes of the JDK, because the class loader of the others may be blocked.
+    @Override
+    public void run() {
+        try {
+            Thread.sleep(INTERVAL_MS); // The management beans would compete with the start.
+            var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+            int configured = scheduler.getParallelism();
+            while (true) {
+                if (scheduler.getQueuedVirtualThreadCount() > 0) {
+                    addCarriersUntilProbeRuns(scheduler);
+                } else if (scheduler.getParallelism() > configured) {
+                    scheduler.setParallelism(configured);
+                }
+                Thread.sleep(INTERVAL_MS);
+            }
+        } catch (InterruptedException _) {
+            // Stopped.
+        }
+    }
+
+    /// The scheduler creates a carrier only when a thread is submitted, so each round has a probe.
+    private static void addCarriersUntilProbeRuns(VirtualThreadSchedulerMXBean scheduler)
+            throws InterruptedException {
+        // A thread is a task that does nothing. A lambda would have to be linked first.
+        while (!Thread.startVirtualThread(new Thread()).join(Duration.ofMillis(INTERVAL_MS))) {
+            int carriers = scheduler.getParallelism();
+            scheduler.setParallelism(Math.max(carriers, Math.min(2 * carriers, CARRIERS_MAX)));
+        }
+    }
+}
