@@ -7,7 +7,9 @@ import org.jspecify.annotations.NullMarked;
 /// The values of a [NetConfig] that can change while the node runs.
 @NullMarked
 record ConnectionLimits(
-        int total, int perIp, Map<String, Integer> byHost, Map<String, Integer> byListener) {
+        int total, int perIp, Map<String, Integer> byHost, Map<String, ListenerLimits> byListener) {
+    record ListenerLimits(int connectionsMax, int excessConnections) {}
+
     static ConnectionLimits of(NetConfig config) {
         return new ConnectionLimits(
                 config.connectionsMax(),
@@ -16,6 +18,10 @@ record ConnectionLimits(
                 config.listeners().stream()
                         .collect(
                                 Collectors.toMap(
-                                        ListenerConfig::name, ListenerConfig::connectionsMax)));
+                                        ListenerConfig::name,
+                                        listener ->
+                                                new ListenerLimits(
+                                                        listener.connectionsMax(),
+                                                        listener.excessConnections()))));
     }
 }

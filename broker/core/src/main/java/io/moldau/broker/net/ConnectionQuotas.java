@@ -149,10 +149,11 @@ final class ConnectionQuotas {
 
         private boolean mustPauseAccepting() {
             var limits = current.limits();
+            var own = limits.byListener().get(listener.name());
             return !isStarted
                     || throttled
-                    || connectionCount.get() >= limits.byListener().get(listener.name())
-                    || total.get() >= limits.total();
+                    || connectionCount.get() >= own.connectionsMax()
+                    || total.get() - own.excessConnections() >= limits.total();
         }
 
         /// Starts or stops accepting. The condition is evaluated again on the acceptor's event

@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import io.moldau.broker.app.check.FileDescriptors;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ListenerOptions;
+import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.net.ListenerConfig;
 import io.moldau.broker.net.NetConfig;
@@ -18,11 +19,21 @@ final class NetConfigFactory {
     /// The heap of an idle connection without TLS.
     static final int CONNECTION_BYTES = 3 << 10;
 
+    /// Fits into the file descriptors and the heap that connections and logs leave unused.
+    private static final int RESERVED_CONNECTIONS = 16;
+
     private NetConfigFactory() {}
 
     /// @param security the security state of each listener, in the order of the `listeners` setting
     static NetConfig netConfig(
             BrokerConfig config, List<DynamicListenerSecurity> security, MemoryBudget memory) {
+        int descriptors = FileDescriptors.forConnections(FileDescriptors.limit());
+        long fitting = memory.account(MemoryUse.CONNECTIONS).limitBytes() / CONNECTION_BYTES;
+        int configured = config.getInt(NetworkSettings.MAX_CONNECTIONS);
+        int capacity = (int) Math.min(descriptors, fitting);
+        int connectionsMax =
+                configured == Integer.MAX_VALUE ? capacity : Math.min(configured, descriptors);
+        int excess = Math.max(0, capacity - connectionsMax) + RESERVED_CONNECTIONS;
         var listeners = new ArrayList<ListenerConfig>();
         for (var spec : config.listeners()) {
             var options = new ListenerOptions(config, spec);
@@ -32,6 +43,7 @@ final class NetConfigFactory {
                             spec.host(),
                             spec.port(),
                             options.maxConnections().orElse(Integer.MAX_VALUE),
+                            staysOpen(spec, config) ? excess : 0,
                             options.networkThreads().orElse(0),
                             security.get(listeners.size())));
         }
@@ -41,9 +53,7 @@ final class NetConfigFactory {
                 config.shardCount(),
                 config.getInt(NetworkSettings.SOCKET_REQUEST_MAX_BYTES),
                 queuedBytes > 0 ? queuedBytes : memory.account(MemoryUse.REQUESTS).limitBytes(),
-                Math.min(
-                        connectionsMax(config, memory),
-                        FileDescriptors.forConnections(FileDescriptors.limit())),
+                connectionsMax,
                 config.getInt(NetworkSettings.MAX_CONNECTIONS_PER_IP),
                 config.connectionsPerIpOverrides(),
                 config.getLong(NetworkSettings.CONNECTIONS_MAX_IDLE_MS),
@@ -53,9 +63,10 @@ final class NetConfigFactory {
                 RequestLimits.read(config));
     }
 
-    private static int connectionsMax(BrokerConfig config, MemoryBudget memory) {
-        int configured = config.getInt(NetworkSettings.MAX_CONNECTIONS);
-        long fitting = memory.account(MemoryUse.CONNECTIONS).limitBytes() / CONNECTION_BYTES;
-        return configured == Integer.MAX_VALUE ? (int) Math.min(configured, fitting) : configured;
+    /// As in Kafka, `max.connections` does not close the inter-broker listener, unless it is the
+    /// only one.
+    private static boolean staysOpen(ListenerSpec listener, BrokerConfig config) {
+        return config.listeners().size() > 1
+                && listener.name().equals(config.interBrokerListener().name());
     }
 }

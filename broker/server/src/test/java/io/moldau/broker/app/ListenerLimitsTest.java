@@ -69,6 +69,33 @@ class ListenerLimitsTest {
         }
     }
 
+    @Test
+    void theInterBrokerListenerStaysOpenAtTheLimitOfTheNode(@TempDir Path directory)
+            throws Exception {
+        var settings =
+                Map.of(
+                        "listeners",
+                        "EXT://127.0.0.1:0,NODES://127.0.0.1:0",
+                        "listener.security.protocol.map",
+                        "NODES:PLAINTEXT,EXT:PLAINTEXT",
+                        "inter.broker.listener.name",
+                        "NODES",
+                        "max.connections",
+                        "1",
+                        "log.dir",
+                        directory.toString());
+        try (var node = InProcessNodes.startNode(settings);
+                var first = request(node, 0)) {
+            assertThat(responds(first, 30_000)).isTrue();
+
+            try (var client = request(node, 0);
+                    var operator = request(node, 1)) {
+                assertThat(responds(operator, 30_000)).isTrue();
+                assertThat(responds(client, 300)).isFalse();
+            }
+        }
+    }
+
     private static BrokerNode start(Path directory) {
         return InProcessNodes.startNode(
                 Map.of(
