@@ -17,10 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,6 +40,9 @@ public final class ApiCall implements NameFilter {
 
     /// Shared by all lists of the request, so that it waits for a failing plug-in only once.
     private @Nullable ClientPermissions listPermissions;
+
+    /// The source of the permit that this request holds for reading records.
+    private @Nullable Semaphore readPermits;
 
     public ApiCall(Caller caller, NodeClient cluster, ClusterImage image) {
         this.caller = caller;
@@ -140,7 +147,39 @@ public final class ApiCall implements NameFilter {
 
     public <S extends ApiMessage> S send(
             int nodeId, ApiMessage request, int version, Class<S> response) {
-        return NodeResults.await(sendAsync(nodeId, request, version, response));
+        var result = NodeResults.await(sendAsync(nodeId, request, version, response));
+        if (result instanceof FetchResponseData fetch && fetch.throttleTimeMs() > 0) {
+            awaitThrottle(fetch.throttleTimeMs());
+        }
+        return result;
+    }
+
+    /// Runs `read`, for which the caller has acquired one of `permits`, and releases that.
+    public <T> T withPermit(Semaphore permits, Supplier<T> read) {
+        readPermits = permits;
+        try {
+            return read.get();
+        } finally {
+            readPermits = null;
+            permits.release();
+        }
+    }
+
+    /// Other users read meanwhile. The quota bounds the records that this request holds.
+    private void awaitThrottle(int throttleMs) {
+        var permits = readPermits;
+        if (permits != null) {
+            permits.release();
+        }
+        try {
+            NodeResults.await(
+                    new CompletableFuture<Boolean>()
+                            .completeOnTimeout(true, throttleMs, TimeUnit.MILLISECONDS));
+        } finally {
+            if (permits != null) {
+                permits.acquireUninterruptibly();
+            }
+        }
     }
 
     public <S extends ApiMessage> CompletableFuture<S> sendAsync(

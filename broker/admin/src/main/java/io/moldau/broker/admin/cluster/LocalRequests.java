@@ -101,14 +101,16 @@ public final class LocalRequests {
                 .thenApplyAsync(LocalRequests::withRecordsOnHeap, Futures.BACKGROUND_EXECUTOR)
                 .thenComposeAsync(
                         response ->
-                                delay(
-                                                Math.min(
-                                                        connection
-                                                                .usage()
-                                                                .end(request, requestBytes),
-                                                        THROTTLE_MS_MAX))
-                                        .thenApply(_ -> response),
+                                throttle(response, connection.usage().end(request, requestBytes)),
                         loop);
+    }
+
+    /// The reader of a fetch waits itself, so that it can release its permit; see [ApiCall#send].
+    private static CompletableFuture<ApiMessage> throttle(ApiMessage response, long throttleMs) {
+        long delayMs = Math.min(throttleMs, THROTTLE_MS_MAX);
+        return response instanceof FetchResponseData fetch
+                ? CompletableFuture.completedFuture(fetch.setThrottleTimeMs((int) delayMs))
+                : delay(delayMs).thenApply(_ -> response);
     }
 
     private CompletableFuture<Void> admit(

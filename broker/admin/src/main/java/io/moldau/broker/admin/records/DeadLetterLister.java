@@ -63,12 +63,14 @@ public record DeadLetterLister(Clock clock, ReadLimiter limiter) {
         }
         var letters = new ArrayList<DeadLetterEntry>();
         var next =
-                limiter.run(() ->
-                        scan(
-                                new CallerCluster(call, clock),
-                                request.group(),
-                                spans,
-                                letter -> letters.add(progress.describe(letter))));
+                limiter.run(
+                        call,
+                        () ->
+                                scan(
+                                        new CallerCluster(call, clock),
+                                        request.group(),
+                                        spans,
+                                        letter -> letters.add(progress.describe(letter))));
         return new DeadLetterList(topic, true, pending, letters, next);
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.records;
 
+import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.route.ApiException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -14,10 +15,10 @@ public final class ReadLimiter {
 
     private final Semaphore permits = new Semaphore(READS_MAX, true);
 
-    /// Waits for a permit, and holds it while `read` runs.
+    /// Waits for a permit, and holds it while `read` runs and is not throttled.
     ///
     /// @throws ApiException if no permit becomes available in time
-    <T> T run(Supplier<T> read) {
+    <T> T run(ApiCall call, Supplier<T> read) {
         try {
             if (!permits.tryAcquire(QUEUE_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
                 throw ApiException.tooManyRequests(
@@ -26,11 +27,7 @@ public final class ReadLimiter {
         } catch (InterruptedException _) {
             throw interrupted();
         }
-        try {
-            return read.get();
-        } finally {
-            permits.release();
-        }
+        return call.withPermit(permits, read);
     }
 
     static ApiException interrupted() {

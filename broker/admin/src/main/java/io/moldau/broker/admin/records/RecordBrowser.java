@@ -65,8 +65,13 @@ public final class RecordBrowser {
         try {
             var read = awaitRecords(call, topic, query, selection, waitMs);
             var result =
-                    limiter.run(() ->
-                            read.run(limit, truncateBytes, RecordRenderer.model(truncateBytes)));
+                    limiter.run(
+                            call,
+                            () ->
+                                    read.run(
+                                            limit,
+                                            truncateBytes,
+                                            RecordRenderer.model(truncateBytes)));
             return new RecordPage(
                     result.records(),
                     result.stoppedBy(),
@@ -110,8 +115,13 @@ public final class RecordBrowser {
         var audit = new RecordAudit(call, "ExportRecords", call.topic(request.topic()).name());
         return audit.record(() -> {
             var page =
-                    limiter.run(() ->
-                                    call.query(request.node(), NodeQueries.STRAY_RECORDS, request))
+                    limiter.run(
+                                    call,
+                                    () ->
+                                            call.query(
+                                                    request.node(),
+                                                    NodeQueries.STRAY_RECORDS,
+                                                    request))
                             .page();
             if (page == null) {
                 throw ApiException.of(
@@ -142,7 +152,9 @@ public final class RecordBrowser {
                         request.committedOnly());
         var read = new RecordRead(call, topic, request.query(), selection, request.until());
         var page =
-                limiter.run(() -> read.run(limit, Integer.MAX_VALUE, RecordRenderer.lines(format)));
+                limiter.run(
+                        call,
+                        () -> read.run(limit, Integer.MAX_VALUE, RecordRenderer.lines(format)));
         if (!page.notices().isEmpty()) {
             // A file has no place for a notice, and must not look complete.
             throw ApiException.of(

@@ -25,18 +25,20 @@ import org.apache.kafka.common.resource.ResourceType;
 /// A record refers to its whole batch, so a permit of the limiter is held until it was produced.
 public record RecordResender(Clock clock, ReadLimiter limiter) {
     public ResendPlan plan(ApiCall call, ResendPlanRequest request) {
-        return limiter.run(() -> {
-            var stored = find(call, request.topic(), request.partition(), request.offset());
-            var letter = DeadLetter.parse(stored).orElse(null);
-            if (letter == null) {
-                return new ResendPlan(null, ResendSource.ORIGINAL, null);
-            }
-            var resolution = resolve(call, letter);
-            return new ResendPlan(
-                    new StoredProgress(call, letter.group()).describe(letter),
-                    resolution.source(),
-                    resolution.problem());
-        });
+        return limiter.run(
+                call,
+                () -> {
+                    var stored = find(call, request.topic(), request.partition(), request.offset());
+                    var letter = DeadLetter.parse(stored).orElse(null);
+                    if (letter == null) {
+                        return new ResendPlan(null, ResendSource.ORIGINAL, null);
+                    }
+                    var resolution = resolve(call, letter);
+                    return new ResendPlan(
+                            new StoredProgress(call, letter.group()).describe(letter),
+                            resolution.source(),
+                            resolution.problem());
+                });
     }
 
     public Produced resend(ApiCall call, ResendRequest request) {
@@ -55,16 +57,18 @@ public record RecordResender(Clock clock, ReadLimiter limiter) {
         if (request.toTopic() != null) {
             authorizeWrite(call, request.toTopic());
         }
-        return limiter.run(() -> {
-            var record = recordOf(call, request);
-            var target = Objects.requireNonNullElse(request.toTopic(), record.topic());
-            authorizeWrite(call, target);
-            var partition =
-                    request.toPartition() == null && target.equals(record.topic())
-                            ? record.partition()
-                            : request.toPartition();
-            return RecordProducer.send(call, target, partition, record, clock.wallMs());
-        });
+        return limiter.run(
+                call,
+                () -> {
+                    var record = recordOf(call, request);
+                    var target = Objects.requireNonNullElse(request.toTopic(), record.topic());
+                    authorizeWrite(call, target);
+                    var partition =
+                            request.toPartition() == null && target.equals(record.topic())
+                                    ? record.partition()
+                                    : request.toPartition();
+                    return RecordProducer.send(call, target, partition, record, clock.wallMs());
+                });
     }
 
     private static void authorizeWrite(ApiCall call, String topic) {

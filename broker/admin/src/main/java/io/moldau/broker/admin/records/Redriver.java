@@ -59,7 +59,7 @@ public final class Redriver {
                     "This node is busy with another redrive. Try again.", 1);
         }
         try {
-            return limiter.run(() -> step(call, group, topic, request.cursor()));
+            return limiter.run(call, () -> step(call, group, topic, request.cursor()));
         } finally {
             lock.unlock();
         }
