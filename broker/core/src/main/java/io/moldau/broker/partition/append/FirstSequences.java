@@ -5,9 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The highest sequence with which transactional producers may start in a partition whose log has
-/// none of their batches. If a later batch were appended ahead of a rejected one, the retry of that
-/// one would be out of order. Confined to the partition's shard thread.
+/// The highest sequence with which producers may start in a partition whose log has none of their
+/// batches. If a later batch were appended ahead of a rejected one, the retry of that one would be
+/// out of order. Confined to the partition's shard thread.
 final class FirstSequences {
     /// Beyond this many producers, the oldest entry is dropped and its producer may start anywhere.
     private static final int PRODUCERS_MAX = 64;
@@ -33,6 +33,16 @@ final class FirstSequences {
         return limit.isVersion2()
                 ? sequence == 0
                 : limit.epoch() != producer.epoch() || sequence <= limit.sequence();
+    }
+
+    /// Returns -1 if this epoch of the producer has no limit.
+    int limitOf(ProducerEpoch producer) {
+        var limit = limits == null ? null : limits.get(producer.producerId());
+        return limit == null || limit.epoch() != producer.epoch() ? -1 : limit.sequence();
+    }
+
+    boolean isEmpty() {
+        return limits == null || limits.isEmpty();
     }
 
     /// @param sequence may be negative if it is from a corrupt batch

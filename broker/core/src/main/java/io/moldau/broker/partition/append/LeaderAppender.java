@@ -30,6 +30,7 @@ public final class LeaderAppender {
     private final LinkWriteCheck linkCheck;
     private final DelayedAcks<AppendResult> awaitingCommit;
     private final DelayedAcks<AppendResult> awaitingFlush;
+    private final FirstBatchCheck firstBatches = new FirstBatchCheck();
     private long uncommittedBytes;
 
     public LeaderAppender(
@@ -74,9 +75,11 @@ public final class LeaderAppender {
         if (rejection != null) {
             return rejection;
         }
-        return TransactionAppender.isTransactional(records)
-                ? transactions.append(records, options)
-                : replica.append(records, options.prepared(), AppendMode.CLIENT);
+        if (TransactionAppender.isTransactional(records)) {
+            return transactions.append(records, options);
+        }
+        var gap = firstBatches.check(records, logHandle.log());
+        return gap != null ? gap : replica.append(records, options.prepared(), AppendMode.CLIENT);
     }
 
     /// See `Partition.writeMarker`. This node must be the leader.
