@@ -2,6 +2,7 @@ package io.moldau.broker.deadletter;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -107,7 +108,7 @@ public record DeadLetter(String group, Origin origin, ConsumerRecord<byte[], byt
 
     /// Returns the record that goes back to the origin's partition.
     ///
-    /// @param original null to send the copy, which has no headers
+    /// @param original null to send the copy
     public ProducerRecord<byte[], byte[]> toResend(
             @Nullable ConsumerRecord<byte[], byte[]> original) {
         var source = original == null ? copy : original;
@@ -116,6 +117,8 @@ public record DeadLetter(String group, Origin origin, ConsumerRecord<byte[], byt
                 origin.partition().partition(),
                 source.key(),
                 source.value(),
-                original == null ? null : original.headers());
+                original == null
+                        ? List.of(DeadLetterHeaders.ofApplication(copy.headers().toArray()))
+                        : original.headers());
     }
 }

@@ -1,5 +1,8 @@
 package io.moldau.broker.deadletter;
 
+import java.util.stream.Stream;
+import org.apache.kafka.common.header.Header;
+
 /// The headers of a dead letter (KIP-1191). Their values are text.
 public final class DeadLetterHeaders {
     public static final String PREFIX = "__dlq.errors.";
@@ -26,4 +29,11 @@ public final class DeadLetterHeaders {
     public static final String EXHAUSTED = "Offset delivery count exceeded the threshold.";
 
     private DeadLetterHeaders() {}
+
+    /// Returns the headers that are not those of a dead letter.
+    public static Header[] ofApplication(Header[] headers) {
+        return Stream.of(headers)
+                .filter(header -> !header.key().startsWith(PREFIX))
+                .toArray(Header[]::new);
+    }
 }

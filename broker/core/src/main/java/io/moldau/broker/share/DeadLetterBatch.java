@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -36,7 +38,7 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
     /// @param isDeleted whether retention has deleted the records below `endOffset`
     record Source(ByteBuffer batches, long endOffset, boolean isDeleted) {}
 
-    /// @param copiesRecords whether a dead letter has the record's key and value
+    /// @param copiesRecords whether a dead letter has the record's key, value and headers
     /// @param maxBytes the largest batch that the dead-letter topic accepts
     record Builder(
             String clusterId,
@@ -121,7 +123,11 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
                                     new SimpleRecord(
                                             record.timestamp(),
                                             copiesRecords ? record.key() : null,
-                                            copiesRecords ? record.value() : null));
+                                            copiesRecords ? record.value() : null,
+                                            copiesRecords
+                                                    ? DeadLetterHeaders.ofApplication(
+                                                            record.headers())
+                                                    : Record.EMPTY_HEADERS));
                             bytes += copiesRecords ? record.sizeInBytes() : 0;
                         }
                     }
@@ -132,7 +138,7 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
             return bytes;
         }
 
-        /// Leaves out the key and value if the topic would reject the dead letter as too large.
+        /// Leaves out the copy if the topic would reject the dead letter as too large.
         private SimpleRecord letter(long offset, ArchivingRange range, SimpleRecord original) {
             Header[] headers = {
                 header(DeadLetterHeaders.TOPIC, partition.topic()),
@@ -149,7 +155,10 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
                 header(DeadLetterHeaders.TOPIC_ID, key.topicId()),
                 header(DeadLetterHeaders.TIMESTAMP, original.timestamp())
             };
-            var letter = new SimpleRecord(timestampMs, original.key(), original.value(), headers);
+            var all =
+                    Stream.concat(Stream.of(original.headers()), Stream.of(headers))
+                            .toArray(Header[]::new);
+            var letter = new SimpleRecord(timestampMs, original.key(), original.value(), all);
             return BatchLayout.HEADER_BYTES + sizeOf(letter, 0) <= maxBytes
                     ? letter
                     : new SimpleRecord(timestampMs, (ByteBuffer) null, null, headers);

@@ -125,7 +125,7 @@ record SentRecords(
             ConsumerRecord<byte[], byte[]> stored) {
         for (var records = unsent.iterator(); records.hasNext(); ) {
             var record = records.next();
-            // A record that is taken from the dead letter's copy has no headers.
+            // The copy in a dead letter of version 0.4.0 has no headers.
             var headers = record.headers().toArray();
             if (Arrays.equals(record.key(), stored.key())
                     && Arrays.equals(record.value(), stored.value())

@@ -37,6 +37,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -227,6 +229,22 @@ class RedriveTest {
         assertThat(read("large", 0, 1))
                 .extracting(ConsumerRecord::serializedValueSize)
                 .containsExactly(20_000_000, 20_000_000);
+    }
+
+    @Test
+    void aCopyKeepsTheHeadersOfARecordThatIsDeletedBeforeItsRedrive() throws Exception {
+        create("traced", true, Map.of());
+        Header trace = new RecordHeader("trace", new byte[] {7});
+        try (var producer = producer()) {
+            producer.send(new ProducerRecord<>("traced", 0, "key", "value", List.of(trace))).get();
+        }
+        rejectAll("traced", 1);
+        deleteBefore("traced", 0, 1);
+
+        redrive("traced").assertSuccess();
+
+        assertThat(read("dlq.traced", 0, 0).getFirst().headers()).startsWith(trace);
+        assertThat(read("traced", 0, 1).getFirst().headers()).containsExactly(trace);
     }
 
     @Test
