@@ -16,7 +16,6 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData;
-import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -59,7 +58,7 @@ final class RequestCost {
             case AlterClientQuotasRequestData alter -> alter.entries().size();
             case AlterUserScramCredentialsRequestData alter ->
                     (long) alter.upsertions().size() + alter.deletions().size();
-            case DeleteGroupsRequestData delete -> delete.groupsNames().size();
+
             // Each group is a call to the leaders of its partitions.
             case DescribeShareGroupOffsetsRequestData describe -> describe.groups().size();
             case WriteTxnMarkersRequestData write ->

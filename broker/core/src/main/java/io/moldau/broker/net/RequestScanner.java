@@ -36,6 +36,10 @@ final class RequestScanner {
     private final ByteBuffer frame;
     private final RequestLimits limits;
     private final boolean keyedResponse;
+
+    /// Deleting groups is the remedy for several limits, and clients send all of them at once.
+    private final boolean hasKeyedLimit;
+
     private long entries;
     private long keyedEntries;
     private long fieldBytes;
@@ -47,8 +51,9 @@ final class RequestScanner {
         }
     }
 
-    private RequestScanner(ByteBuffer frame, RequestLimits limits, boolean keyedResponse) {
-        this.keyedResponse = keyedResponse;
+    private RequestScanner(ByteBuffer frame, RequestLimits limits, ApiKeys key) {
+        this.keyedResponse = KEYED_RESPONSES.contains(key);
+        this.hasKeyedLimit = key != ApiKeys.DELETE_GROUPS;
         this.frame = frame;
         this.limits = limits;
     }
@@ -61,7 +66,7 @@ final class RequestScanner {
     static long check(ByteBuffer frame, ApiKeys key, short version, RequestLimits limits) {
         int position = frame.position();
         try {
-            var scanner = new RequestScanner(frame, limits, KEYED_RESPONSES.contains(key));
+            var scanner = new RequestScanner(frame, limits, key);
             scanner.scan(layoutOf(key, version));
             return scanner.entries * HEAP_BYTES_PER_ENTRY + scanner.fieldBytes;
         } finally {
@@ -118,7 +123,7 @@ final class RequestScanner {
     /// cubic time in the number of equal keys.
     private void scanKeyed(WireLayout element, int count) {
         keyedEntries += count;
-        if (keyedEntries > limits.keyedEntries()) {
+        if (hasKeyedLimit && keyedEntries > limits.keyedEntries()) {
             throw new LimitExceededException("max.request.keyed.entries", limits.keyedEntries());
         }
         var fields =

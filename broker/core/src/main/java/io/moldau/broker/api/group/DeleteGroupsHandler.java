@@ -1,14 +1,17 @@
 package io.moldau.broker.api.group;
 
+import io.moldau.broker.api.Futures;
+import io.moldau.broker.api.KeyedCollections;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.group.GroupCoordinator;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
+import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResultCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -20,18 +23,35 @@ import org.apache.kafka.common.protocol.Errors;
 /// - v3: an error message for each group that was not deleted
 public record DeleteGroupsHandler(GroupCoordinator groups)
         implements RequestHandler<DeleteGroupsRequestData, DeleteGroupsResponseData> {
+    /// Each deletion is a command. More at once would delay those of other clients, and time out.
+    private static final int CONCURRENT_DELETIONS_MAX = 1_000;
+
     @Override
     public CompletableFuture<DeleteGroupsResponseData> handle(
             RequestContext context, DeleteGroupsRequestData request) {
-        var deletions = new LinkedHashMap<String, CompletableFuture<Errors>>();
-        request.groupsNames().forEach(id -> deletions.computeIfAbsent(id, this::delete));
-        return CompletableFuture.allOf(deletions.values().toArray(CompletableFuture[]::new))
-                .thenApply(_ -> {
-                    var response = new DeleteGroupsResponseData();
-                    deletions.forEach(
-                            (id, error) -> response.results().add(result(id, error.join())));
-                    return response;
-                });
+        var ids = request.groupsNames().stream().distinct().toList();
+        var response = emptyResponse(ids.size());
+        return deleteFrom(0, ids, response, context).thenApply(_ -> response);
+    }
+
+    private CompletableFuture<?> deleteFrom(
+            int start,
+            List<String> ids,
+            DeleteGroupsResponseData response,
+            RequestContext context) {
+        int end = Math.min(ids.size(), start + CONCURRENT_DELETIONS_MAX);
+        var deleted =
+                Futures.inOrder(ids.subList(start, end).stream().map(this::delete).toList())
+                        .thenAccept(errors -> {
+                            for (int i = start; i < end; i++) {
+                                add(ids.get(i), errors.get(i - start), response);
+                            }
+                        });
+        return end == ids.size()
+                ? deleted
+                : deleted.thenComposeAsync(
+                        _ -> deleteFrom(end, ids, response, context),
+                        context.connection().workers());
     }
 
     private CompletableFuture<Errors> delete(String groupId) {
@@ -40,20 +60,26 @@ public record DeleteGroupsHandler(GroupCoordinator groups)
                         failure -> RequestFailure.of(ApiKeys.DELETE_GROUPS, failure).error());
     }
 
-    private static DeletableGroupResult result(String groupId, Errors error) {
-        return new DeletableGroupResult()
-                .setGroupId(groupId)
-                .setErrorCode(error.code())
-                .setErrorMessage(error == Errors.NONE ? null : error.message());
+    private static DeleteGroupsResponseData emptyResponse(int groupCount) {
+        return new DeleteGroupsResponseData()
+                .setResults(
+                        new DeletableGroupResultCollection(
+                                KeyedCollections.capacityFor(groupCount)));
+    }
+
+    private static void add(String groupId, Errors error, DeleteGroupsResponseData response) {
+        var result =
+                new DeletableGroupResult()
+                        .setErrorCode(error.code())
+                        .setErrorMessage(error == Errors.NONE ? null : error.message());
+        response.results().add(result.setGroupId(groupId));
     }
 
     @Override
     public DeleteGroupsResponseData errorResponse(
             DeleteGroupsRequestData request, Errors error, String message) {
-        var response = new DeleteGroupsResponseData();
-        request.groupsNames().stream()
-                .distinct()
-                .forEach(id -> response.results().add(result(id, error)));
+        var response = emptyResponse(request.groupsNames().size());
+        request.groupsNames().stream().distinct().forEach(id -> add(id, error, response));
         return response;
     }
 }
