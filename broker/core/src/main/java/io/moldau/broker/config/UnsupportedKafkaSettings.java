@@ -46,7 +46,7 @@ final class UnsupportedKafkaSettings {
                 """
                 add.partitions.to.txn.retry.backoff.max.ms add.partitions.to.txn.retry.backoff.ms
                 group.coordinator.append.linger.ms group.coordinator.cached.buffer.max.bytes
-                offsets.commit.timeout.ms offsets.load.buffer.size offsets.topic.compression.codec
+                offsets.commit.timeout.ms offsets.load.buffer.size
                 transaction.state.log.load.buffer.size transaction.state.log.min.isr
                 """);
         ignore(

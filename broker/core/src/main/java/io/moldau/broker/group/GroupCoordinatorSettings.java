@@ -6,6 +6,8 @@ import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.MigrationPolicy;
+import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// The broker settings of the group coordinator.
@@ -57,7 +59,12 @@ public record GroupCoordinatorSettings(
                         MigrationPolicy.of(
                                 config.getString(GroupSettings.CONSUMER_MIGRATION_POLICY)),
                         Assignors.of(config.getList(GroupSettings.CONSUMER_ASSIGNORS))),
-                DEFAULT_MAX_BYTES);
+                isCompressed(config) ? ClassicGroupSettings.LARGEST_MAX_BYTES : DEFAULT_MAX_BYTES);
+    }
+
+    private static boolean isCompressed(BrokerConfig config) {
+        var codec = config.getString(GroupSettings.OFFSETS_TOPIC_COMPRESSION_CODEC);
+        return !Set.of("", "0", "none").contains(codec.toLowerCase(Locale.ROOT));
     }
 
     /// Kafka stores a group in one record of `__consumer_offsets`, so operators raise that topic's
@@ -73,7 +80,7 @@ public record GroupCoordinatorSettings(
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
                 consumers,
-                Math.clamp(bytes, DEFAULT_MAX_BYTES, ClassicGroupSettings.LARGEST_MAX_BYTES));
+                Math.clamp(bytes, maxBytes, ClassicGroupSettings.LARGEST_MAX_BYTES));
     }
 
     public boolean allowsSessionTimeout(int timeoutMs) {

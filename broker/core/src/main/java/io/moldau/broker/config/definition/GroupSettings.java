@@ -101,6 +101,11 @@ public final class GroupSettings {
                     4096,
                     "The maximum size of the metadata string that a client may commit with"
                             + " an offset.");
+    public static final Setting OFFSETS_TOPIC_COMPRESSION_CODEC =
+            ofString(
+                    "offsets.topic.compression.codec",
+                    "0",
+                    "With any codec other than 0, a classic group may have 7 MiB of metadata and assignments, because Kafka limits their compressed size.");
     public static final Setting OFFSETS_RETENTION_MINUTES =
             ofInt(
                             "offsets.retention.minutes",
@@ -153,6 +158,7 @@ public final class GroupSettings {
                     COORDINATOR_REBALANCE_PROTOCOLS,
                     CONSUMER_MIGRATION_POLICY,
                     OFFSET_METADATA_MAX_BYTES,
+                    OFFSETS_TOPIC_COMPRESSION_CODEC,
                     OFFSETS_RETENTION_MINUTES,
                     COORDINATOR_THREADS,
                     OFFSETS_RETENTION_CHECK_INTERVAL_MS,
