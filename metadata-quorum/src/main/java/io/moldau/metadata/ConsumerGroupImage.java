@@ -45,13 +45,44 @@ public record ConsumerGroupImage(
             int previousEpoch,
             Set<PartitionId> partitions,
             @Nullable Classic classic,
-            Map<PartitionId, Integer> assignmentEpochs) {}
+            Map<PartitionId, Integer> assignmentEpochs) {
+        public Member {
+            topics = TopicNames.of(topics);
+        }
+
+        public Member withTopics(List<String> newTopics) {
+            return new Member(
+                    memberId,
+                    instanceId,
+                    rackId,
+                    clientId,
+                    clientHost,
+                    rebalanceTimeoutMs,
+                    newTopics,
+                    topicRegex,
+                    assignor,
+                    epoch,
+                    previousEpoch,
+                    partitions,
+                    classic,
+                    assignmentEpochs);
+        }
+    }
 
     /// The metadata from a classic member's JoinGroup request.
     public record Classic(int sessionTimeoutMs, List<Protocol> protocols) {}
 
     /// An assignment protocol that a classic member supports, with the member's metadata for it.
     public record Protocol(String name, ByteString metadata) {}
+
+    /// Returns the heap of the members' lists of topics, of which equal ones are shared.
+    public long topicNamesBytes() {
+        return members.values().stream()
+                .map(Member::topics)
+                .distinct()
+                .mapToLong(HeapSize::ofTopicNames)
+                .sum();
+    }
 
     public static ConsumerGroupImage empty(String groupId) {
         return new ConsumerGroupImage(groupId, 0, 0, HashTreePMap.empty());

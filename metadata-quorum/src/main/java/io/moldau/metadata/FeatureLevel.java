@@ -121,10 +121,16 @@ public enum FeatureLevel {
     REPLICA_REMOVALS(16),
 
     /// No change of a partition's leader or ISR changes its [ForeignEpochs].
-    LASTING_FOREIGN_EPOCHS(16);
+    LASTING_FOREIGN_EPOCHS(16),
+
+    /// While nobody has chosen `min.insync.replicas`, a partition with two replicas needs one.
+    DERIVED_MIN_ISR(17),
+
+    /// Commands and snapshots do not repeat the subscriptions of a consumer group's members.
+    SHARED_SUBSCRIPTIONS(17);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 16;
+    public static final int NEWEST = 17;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

@@ -60,6 +60,8 @@ public final class HeapSize {
         return switch (value) {
             case null -> 0;
             case String text -> ofString(text);
+            case ConsumerGroupImage group -> ofRecord(group, null) + group.topicNamesBytes();
+            case TopicNames _ -> 0; // Counted once for each group.
             case Record record -> ofRecord(record, null);
             case Integer number -> number == number.byteValue() ? 0 : BOX_BYTES;
             case Enum<?> _ -> 0;
@@ -80,6 +82,11 @@ public final class HeapSize {
             case TransactionsImage transactions -> ofTransactions(transactions);
             default -> OBJECT_BYTES;
         };
+    }
+
+    /// Includes the set that the coordinator keeps.
+    public static long ofTopicNames(List<String> names) {
+        return ofCollection(names) + 8L * names.size();
     }
 
     public static long ofString(@Nullable String text) {
@@ -119,7 +126,10 @@ public final class HeapSize {
         for (var entry : map.entrySet()) {
             var value = entry.getValue();
             bytes += of(entry.getKey());
-            bytes += value instanceof Record record ? ofRecord(record, entry.getKey()) : of(value);
+            bytes +=
+                    value instanceof Record record && !(value instanceof ConsumerGroupImage)
+                            ? ofRecord(record, entry.getKey())
+                            : of(value);
         }
         return bytes;
     }

@@ -319,6 +319,8 @@ public sealed interface MetadataCommand {
     ///
     /// @param epoch the group epoch; see [ConsumerGroupImage]
     /// @param removed the IDs of the removed members
+    /// @param keepingTopics the IDs of the changed members that keep their stored topics, from
+    ///   [FeatureLevel#SHARED_SUBSCRIPTIONS] on
     /// @param replacesAllMembers true if `changed` contains all members of the group
     /// @param coordinatorEpoch see [CommitOffsets]
     record ChangeConsumerGroup(
@@ -327,9 +329,29 @@ public sealed interface MetadataCommand {
             long stateTimestampMs,
             List<ConsumerGroupImage.Member> changed,
             List<String> removed,
+            Set<String> keepingTopics,
             boolean replacesAllMembers,
             int coordinatorEpoch)
             implements GroupCommand {
+        public ChangeConsumerGroup(
+                String group,
+                int epoch,
+                long stateTimestampMs,
+                List<ConsumerGroupImage.Member> changed,
+                List<String> removed,
+                boolean replacesAllMembers,
+                int coordinatorEpoch) {
+            this(
+                    group,
+                    epoch,
+                    stateTimestampMs,
+                    changed,
+                    removed,
+                    Set.of(),
+                    replacesAllMembers,
+                    coordinatorEpoch);
+        }
+
         @Override
         public Role.GroupCoordinator coordinator() {
             return new Role.GroupCoordinator(group, coordinatorEpoch);
@@ -341,7 +363,14 @@ public sealed interface MetadataCommand {
                             ? HashTreePMap.<String, ConsumerGroupImage.Member>empty()
                             : before.members().minusAll(removed);
             for (var member : changed) {
-                members = members.plus(member.memberId(), member);
+                var stored =
+                        keepingTopics.contains(member.memberId())
+                                ? members.get(member.memberId())
+                                : null;
+                members =
+                        members.plus(
+                                member.memberId(),
+                                stored == null ? member : member.withTopics(stored.topics()));
             }
             return new ConsumerGroupImage(before.groupId(), epoch, stateTimestampMs, members);
         }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.pcollections.HashTreePMap;
 
 /// Converts consumer groups (KIP-848) to and from their protobuf messages.
@@ -21,11 +22,20 @@ final class ConsumerGroupCodec {
                 .setGroup(change.group())
                 .setEpoch(change.epoch())
                 .setStateTimestampMs(change.stateTimestampMs())
-                .addAllChanged(change.changed().stream().map(ConsumerGroupCodec::encode).toList())
+                .addAllChanged(
+                        change.changed().stream().map(member -> encode(member, change)).toList())
                 .addAllRemoved(change.removed())
                 .setReplacesAllMembers(change.replacesAllMembers())
                 .setCoordinatorEpoch(change.coordinatorEpoch())
                 .build();
+    }
+
+    private static ConsumerMember encode(
+            ConsumerGroupImage.Member member, ChangeConsumerGroup change) {
+        var proto = encodeWithoutTopics(member);
+        return change.keepingTopics().contains(member.memberId())
+                ? proto.setKeepsTopics(true).build()
+                : proto.addAllTopics(member.topics()).build();
     }
 
     static ChangeConsumerGroup decode(io.moldau.proto.metadata.ChangeConsumerGroup proto) {
@@ -35,32 +45,55 @@ final class ConsumerGroupCodec {
                 proto.getStateTimestampMs(),
                 proto.getChangedList().stream().map(ConsumerGroupCodec::decode).toList(),
                 List.copyOf(proto.getRemovedList()),
+                proto.getChangedList().stream()
+                        .filter(ConsumerMember::getKeepsTopics)
+                        .map(ConsumerMember::getMemberId)
+                        .collect(Collectors.toUnmodifiableSet()),
                 proto.getReplacesAllMembers(),
                 proto.getCoordinatorEpoch());
     }
 
     /// Sorts the members by ID, so that equal groups are encoded as equal bytes.
-    static ConsumerGroup encode(ConsumerGroupImage group) {
-        return ConsumerGroup.newBuilder()
-                .setGroupId(group.groupId())
-                .setEpoch(group.epoch())
-                .setStateTimestampMs(group.stateTimestampMs())
-                .addAllMembers(
-                        new TreeMap<>(group.members())
-                                .values().stream().map(ConsumerGroupCodec::encode).toList())
-                .build();
+    ///
+    /// @param sharesTopics whether a member may refer to the topics of an earlier one
+    static ConsumerGroup encode(ConsumerGroupImage group, boolean sharesTopics) {
+        var proto =
+                ConsumerGroup.newBuilder()
+                        .setGroupId(group.groupId())
+                        .setEpoch(group.epoch())
+                        .setStateTimestampMs(group.stateTimestampMs());
+        var firstByTopics = new HashMap<List<String>, String>();
+        for (var member : new TreeMap<>(group.members()).values()) {
+            var encoded = encodeWithoutTopics(member);
+            var first =
+                    sharesTopics && member.topics().size() > 1
+                            ? firstByTopics.putIfAbsent(member.topics(), member.memberId())
+                            : null;
+            proto.addMembers(
+                    first == null
+                            ? encoded.addAllTopics(member.topics())
+                            : encoded.setSameTopicsAs(first));
+        }
+        return proto.build();
     }
 
     static ConsumerGroupImage decode(ConsumerGroup proto) {
         var members = HashTreePMap.<String, ConsumerGroupImage.Member>empty();
         for (var member : proto.getMembersList()) {
-            members = members.plus(member.getMemberId(), decode(member));
+            var decoded = decode(member);
+            members =
+                    members.plus(
+                            member.getMemberId(),
+                            member.hasSameTopicsAs()
+                                    ? decoded.withTopics(
+                                            members.get(member.getSameTopicsAs()).topics())
+                                    : decoded);
         }
         return new ConsumerGroupImage(
                 proto.getGroupId(), proto.getEpoch(), proto.getStateTimestampMs(), members);
     }
 
-    private static ConsumerMember encode(ConsumerGroupImage.Member member) {
+    private static ConsumerMember.Builder encodeWithoutTopics(ConsumerGroupImage.Member member) {
         var partitions = ProtoValues.byTopic(member.partitions());
         var proto =
                 ConsumerMember.newBuilder()
@@ -68,7 +101,6 @@ final class ConsumerGroupCodec {
                         .setClientId(member.clientId())
                         .setClientHost(member.clientHost())
                         .setRebalanceTimeoutMs(member.rebalanceTimeoutMs())
-                        .addAllTopics(member.topics())
                         .setEpoch(member.epoch())
                         .setPreviousEpoch(member.previousEpoch())
                         .addAllPartitions(partitions);
@@ -84,7 +116,7 @@ final class ConsumerGroupCodec {
         if (member.classic() != null) {
             proto.setClassic(encode(member.classic()));
         }
-        return proto.build();
+        return proto;
     }
 
     private static ConsumerMember.Classic encode(ConsumerGroupImage.Classic classic) {

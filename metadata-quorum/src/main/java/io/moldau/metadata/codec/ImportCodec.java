@@ -181,7 +181,7 @@ final class ImportCodec {
                     proto.setProducerHistory(encodeHistory(history));
             case ImportEntry.ClassicGroup(var group) -> proto.setClassicGroup(toProto(group));
             case ImportEntry.ConsumerGroup(var group) ->
-                    proto.setConsumerGroup(ConsumerGroupCodec.encode(group));
+                    proto.setConsumerGroup(ConsumerGroupCodec.encode(group, false));
             case ImportEntry.ShareGroup(var group) ->
                     proto.setShareGroup(ShareGroupCodec.encode(group));
             case ImportEntry.Offsets offsets -> proto.setOffsets(encodeOffsets(offsets));

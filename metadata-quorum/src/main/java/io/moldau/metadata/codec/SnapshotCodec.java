@@ -145,7 +145,12 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setLinks(image.links().toSnapshot()));
         }
         for (var group : new TreeMap<>(image.consumerGroups()).values()) {
-            write(SnapshotRecord.newBuilder().setConsumerGroup(ConsumerGroupCodec.encode(group)));
+            write(
+                    SnapshotRecord.newBuilder()
+                            .setConsumerGroup(
+                                    ConsumerGroupCodec.encode(
+                                            group,
+                                            image.supports(FeatureLevel.SHARED_SUBSCRIPTIONS))));
         }
         for (var group : new TreeMap<>(image.shareGroups().groups()).values()) {
             write(SnapshotRecord.newBuilder().setShareGroup(ShareGroupCodec.encode(group)));

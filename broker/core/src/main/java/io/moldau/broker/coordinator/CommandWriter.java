@@ -77,6 +77,12 @@ public final class CommandWriter<S extends CoordinatorEntry> {
                 });
     }
 
+    /// Completes on the serial executor, with true if all earlier commands are applied or never
+    /// will be.
+    public CompletableFuture<Boolean> barrier() {
+        return store.barrier().handleAsync((_, failure) -> failure == null, executor::executeLater);
+    }
+
     /// Runs `task` after the retry backoff.
     public void afterBackoff(Runnable task) {
         var _ = executor.schedule(RETRY_BACKOFF_MS, task);

@@ -111,6 +111,16 @@ public final class CoordinatorRuntime<S extends CoordinatorEntry> {
         }
     }
 
+    /// Replaces an entry with the stored state. Its waiting requests get a retriable error.
+    public void reload(S entry) {
+        if (isLoaded(entry)) {
+            resign(entry);
+            if (ownership.owns(entry.id())) {
+                unloadOrSchedule(get(entry.id()));
+            }
+        }
+    }
+
     /// Unloads all entries.
     public void resign() {
         List.copyOf(entries.values()).forEach(this::resign);

@@ -5,6 +5,7 @@ import io.moldau.broker.coordinator.CoordinatorRuntime;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -12,9 +13,9 @@ import org.slf4j.event.Level;
 /// A loaded consumer, share or streams group. It saves the group's changes, one command at a time,
 /// and holds responses until the changes that they report are saved.
 ///
-/// A failed save fails all held responses with a retriable error. It is retried for as long as this
-/// node is the coordinator, because a group whose last member has left takes no further step, and
-/// the store would keep that member.
+/// A save that is too large is not repeated. Any other failed save fails all held responses with a
+/// retriable error. It is retried for as long as this node is the coordinator, because a group
+/// whose last member has left takes no further step, and the store would keep that member.
 public abstract class HeartbeatGroupEntry extends GroupEntry {
     private static final RateLimitedLogger FAILURES =
             new RateLimitedLogger(LoggerFactory.getLogger(HeartbeatGroupEntry.class), Level.ERROR);
@@ -55,6 +56,11 @@ public abstract class HeartbeatGroupEntry extends GroupEntry {
     }
 
     private void onOutcome(Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected(var error, var message)
+                && error == Errors.MESSAGE_TOO_LARGE) {
+            discardChanges(message);
+            return;
+        }
         isSaving = false;
         onSaveCompleted(outcome instanceof Outcome.Accepted);
         switch (outcome) {
@@ -75,6 +81,29 @@ public abstract class HeartbeatGroupEntry extends GroupEntry {
                 scheduleRetry();
             }
         }
+    }
+
+    /// The changes can never be saved, so the group continues from the store. An earlier save with
+    /// an unknown outcome may still be applied until the barrier.
+    private void discardChanges(String reason) {
+        FAILURES.event(id())
+                .addKeyValue("group", id())
+                .addKeyValue("reason", reason)
+                .log("discarded changes of a group that are too large to be saved");
+        deferredResponses.fail(new InvalidRequestException("The group cannot be saved. " + reason));
+        CommandWriter.logFailure(
+                this,
+                context.commandWriter()
+                        .barrier()
+                        .thenAccept(isReached -> {
+                            if (isReached) {
+                                runtime.reload(this);
+                            } else {
+                                onOutcome(
+                                        new Outcome.Rejected(
+                                                Errors.COORDINATOR_NOT_AVAILABLE, reason));
+                            }
+                        }));
     }
 
     /// Requests also start saves, and their failures must not multiply the retries.

@@ -6,6 +6,7 @@ import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ConsumerGroupImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// their previous owners have revoked them. There is no group-wide synchronization barrier.
 ///
 /// This is a pure state machine that takes a heartbeat and the time and returns the response. The
-/// caller obtains the changes from [#beginSave(int)], and must hold the response until
+/// caller obtains the changes from [#beginSave(int, int)], and must hold the response until
 /// [#isSaved(String)] is true.
 public final class ConsumerGroup {
     /// The epoch of a group before its first member; the first assignment is in the next epoch.
@@ -55,8 +56,7 @@ public final class ConsumerGroup {
     public static ConsumerGroup restored(
             ConsumerGroupImage saved, ConsumerGroupSettings settings, long nowMs) {
         var group = fromImage(saved, settings, nowMs);
-        group.members.beginSave();
-        group.members.onSaveCompleted(true);
+        group.members.onRestored();
         return group;
     }
 
@@ -258,20 +258,18 @@ public final class ConsumerGroup {
         return members.mayBeginSave();
     }
 
-    /// Returns the changes since the last save. No other save may begin until
+    /// Returns the oldest unsaved changes. No other save may begin until
     /// [#onSaveCompleted(boolean)] is called.
-    public ChangeConsumerGroup beginSave(int coordinatorEpoch) {
-        var ids = members.beginSave();
+    public ChangeConsumerGroup beginSave(int coordinatorEpoch, int featureLevel) {
+        var changes = members.beginSave(FeatureLevel.SHARED_SUBSCRIPTIONS.isIn(featureLevel));
         return new ChangeConsumerGroup(
                 groupId,
                 target.groupEpoch(),
                 state.stateSinceMs,
-                members.all().stream()
-                        .filter(member -> ids.contains(member.id))
-                        .map(ConsumerMember::toImage)
-                        .toList(),
-                ids.stream().filter(id -> members.get(id) == null).sorted().toList(),
-                members.isNew(),
+                changes.changed(),
+                changes.removed(),
+                changes.keepingTopics(),
+                changes.replacesAll(),
                 coordinatorEpoch);
     }
 
@@ -305,7 +303,8 @@ public final class ConsumerGroup {
                 state.assignorName(),
                 members.all().stream()
                         .map(member ->
-                                new ConsumerGroupView.Member(member.toImage(), target.of(member)))
+                                new ConsumerGroupView.Member(
+                                        member.toImage(Set.of()), target.of(member)))
                         .toList());
     }
 

@@ -180,7 +180,7 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
 
     @Override
     protected MetadataCommand beginSave() {
-        return group.beginSave(coordinatorEpoch());
+        return group.beginSave(coordinatorEpoch(), context.store().image().featureLevel());
     }
 
     @Override
@@ -201,11 +201,11 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
         var saved = context.store().image().consumerGroup(id());
         return saved == null
                 ? 0
-                : saved.members().values().stream()
-                        .mapToLong(member ->
-                                HeapSize.of(member.topics())
-                                        + HeapSize.of(member.topicRegex())
-                                        + HeapSize.of(member.classic()))
-                        .sum();
+                : saved.topicNamesBytes()
+                        + saved.members().values().stream()
+                                .mapToLong(member ->
+                                        HeapSize.of(member.topicRegex())
+                                                + HeapSize.of(member.classic()))
+                                .sum();
     }
 }

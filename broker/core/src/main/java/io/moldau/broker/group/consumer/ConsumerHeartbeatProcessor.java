@@ -4,6 +4,7 @@ import com.google.re2j.PatternSyntaxException;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.broker.text.ClientRegex;
+import io.moldau.metadata.TopicNames;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
@@ -12,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 /// Validates and processes the heartbeats of one consumer group: joins, regular heartbeats and
 /// leaves.
 final class ConsumerHeartbeatProcessor {
+    /// A command with this subscription, the member's partitions and other members still fits into
+    /// the metadata log.
+    private static final long SUBSCRIPTION_BYTES_MAX = 4 << 20;
+
     private final ConsumerGroupState state;
     private final ConsumerMembers members;
     private final TargetAssignment target;
@@ -40,7 +45,7 @@ final class ConsumerHeartbeatProcessor {
             @Nullable ResolvedRegex resolved,
             TopicsSnapshot topics,
             long nowMs) {
-        var rejection = validateRegex(heartbeat);
+        var rejection = validateSubscription(heartbeat);
         if (rejection.isPresent()) {
             return rejection.get();
         }
@@ -115,11 +120,23 @@ final class ConsumerHeartbeatProcessor {
                     "The member epoch is %s, but the request has epoch %s; the member must rejoin."
                             .formatted(member.epoch, heartbeat.memberEpoch()));
         }
-        return validateRegex(heartbeat)
+        return validateSubscription(heartbeat)
                 .orElseGet(() -> updateAndReconcile(member, heartbeat, resolved, topics, nowMs));
     }
 
-    private Optional<ConsumerHeartbeatResult> validateRegex(ConsumerHeartbeat heartbeat) {
+    private Optional<ConsumerHeartbeatResult> validateSubscription(ConsumerHeartbeat heartbeat) {
+        long bytes =
+                heartbeat
+                        .topics()
+                        .map(topics -> TopicNames.sorted(topics).encodedBytes())
+                        .orElse(0L);
+        if (bytes > SUBSCRIPTION_BYTES_MAX) {
+            return Optional.of(
+                    ConsumerHeartbeatResult.rejected(
+                            Errors.INVALID_REQUEST,
+                            "The subscribed topic names have %s bytes, more than the limit of %s. Subscribe with a regular expression."
+                                    .formatted(bytes, SUBSCRIPTION_BYTES_MAX)));
+        }
         try {
             heartbeat.topicRegex().ifPresent(ClientRegex::compile);
             return Optional.empty();

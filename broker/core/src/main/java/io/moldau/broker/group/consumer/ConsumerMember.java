@@ -5,14 +5,13 @@ import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.ConsumerGroupImage.Classic;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.TopicNames;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// A member of a consumer group. Only [ConsumerMembers] and the group's request processing modify
@@ -24,6 +23,11 @@ final class ConsumerMember {
     /// rebalance, until it rejoins. It may not have received all of its [#partitions].
     static final int REJOIN_PENDING = -1;
 
+    private static final int FIXED_BYTES = 256;
+
+    /// With a topic of its own.
+    private static final int PARTITION_BYTES = 32;
+
     final String id;
     final Optional<String> instanceId;
     Optional<String> rackId = Optional.empty();
@@ -32,6 +36,9 @@ final class ConsumerMember {
     String clientHost = "";
     int rebalanceTimeoutMs;
     MemberSubscription subscription = MemberSubscription.NONE;
+
+    /// The topics that the store is known to have for this member.
+    @Nullable TopicNames storedTopics;
 
     /// The last resolution of its regular expression with its own principal, on this coordinator.
     @Nullable ResolvedRegex resolvedRegex;
@@ -80,7 +87,7 @@ final class ConsumerMember {
         member.rebalanceTimeoutMs = saved.rebalanceTimeoutMs();
         member.subscription =
                 new MemberSubscription(
-                        Set.copyOf(saved.topics()),
+                        TopicNames.sorted(saved.topics()),
                         Optional.ofNullable(saved.topicRegex()),
                         Set.of());
         member.epoch = saved.epoch();
@@ -97,7 +104,22 @@ final class ConsumerMember {
         return member;
     }
 
-    ConsumerGroupImage.Member toImage() {
+    /// Estimates the size of [#toImage] in a command.
+    long savedBytes(boolean withTopics) {
+        return FIXED_BYTES
+                + (long) PARTITION_BYTES * partitions.size()
+                + (withTopics ? subscription.names().encodedBytes() : 0)
+                + clientId.length()
+                + subscription.regex().map(String::length).orElse(0)
+                + classic.stream()
+                        .flatMap(metadata -> metadata.protocols().stream())
+                        .mapToLong(protocol -> protocol.metadata().size())
+                        .sum();
+    }
+
+    ConsumerGroupImage.Member toImage(Set<PartitionId> withheld) {
+        var saved = new HashMap<>(assignmentEpochs);
+        saved.keySet().removeIf(withheld::contains);
         return new ConsumerGroupImage.Member(
                 id,
                 instanceId.orElse(null),
@@ -105,14 +127,14 @@ final class ConsumerMember {
                 clientId,
                 clientHost,
                 rebalanceTimeoutMs,
-                List.copyOf(new TreeSet<>(subscription.topics())),
+                subscription.names(),
                 subscription.regex().orElse(null),
                 assignor.orElse(null),
                 epoch,
                 previousEpoch,
-                PartitionId.copyOf(partitions),
+                PartitionId.copyOf(saved.keySet()),
                 classic.orElse(null),
-                Collections.unmodifiableMap(new HashMap<>(assignmentEpochs)));
+                Collections.unmodifiableMap(saved));
     }
 
     /// Takes over the state of `old`, the entry of this static member before its restart.
@@ -139,7 +161,7 @@ final class ConsumerMember {
     private MemberSubscription subscriptionAfter(ConsumerHeartbeat heartbeat) {
         var regex = heartbeat.regexOr(subscription.regex());
         return new MemberSubscription(
-                heartbeat.topics().map(Set::copyOf).orElse(subscription.topics()),
+                heartbeat.topics().map(TopicNames::sorted).orElse(subscription.names()),
                 regex,
                 regex.equals(subscription.regex()) ? subscription.regexTopics() : Set.of());
     }

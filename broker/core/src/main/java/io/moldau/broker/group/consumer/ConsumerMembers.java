@@ -2,7 +2,10 @@ package io.moldau.broker.group.consumer;
 
 import static io.moldau.env.Invariant.check;
 
+import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.TopicNames;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +26,10 @@ final class ConsumerMembers {
     private final Map<String, ConsumerMember> byInstance = new HashMap<>();
     private final Map<PartitionId, ConsumerMember> owners = new HashMap<>();
 
-    /// The ids of the members that were added, changed or removed since the last save began.
-    private final Set<String> unsaved = new HashSet<>();
+    private final UnsavedMembers unsaved = new UnsavedMembers();
 
-    private Set<String> inFlight = Set.of();
+    /// The topics of the members in the save that is in flight.
+    private final Map<ConsumerMember, TopicNames> savingTopics = new HashMap<>();
 
     /// True until the first save succeeds. Until then the store may contain another group with the
     /// same id.
@@ -41,7 +46,7 @@ final class ConsumerMembers {
         members.remove(member.id);
         member.instanceId.ifPresent(instance -> byInstance.remove(instance, member));
         member.partitions.forEach(owners::remove);
-        unsaved.add(member.id);
+        unsaved.add(member.id, member.partitions);
     }
 
     private void setOwner(PartitionId partition, ConsumerMember member) {
@@ -73,8 +78,8 @@ final class ConsumerMembers {
 
     void release(ConsumerMember member, Collection<PartitionId> partitions) {
         partitions.forEach(owners::remove);
+        unsaved.add(member.id, partitions);
         member.partitions.removeAll(partitions);
-        unsaved.add(member.id);
     }
 
     void markChanged(ConsumerMember member) {
@@ -125,37 +130,84 @@ final class ConsumerMembers {
 
     /// Returns true if the member's current state, or its removal, is saved.
     boolean isSaved(String memberId) {
-        return !unsaved.contains(memberId) && !inFlight.contains(memberId);
+        return !unsaved.contains(memberId);
     }
 
     Set<String> unsaved() {
-        return Set.copyOf(unsaved);
+        return unsaved.waiting();
     }
 
     /// Returns true if there are unsaved changes and no save is in flight.
     boolean mayBeginSave() {
-        return !unsaved.isEmpty() && inFlight.isEmpty();
+        return unsaved.mayBeginSave();
     }
 
-    /// Returns true if the next save contains all members and replaces the stored group.
-    boolean isNew() {
-        return isNew;
-    }
+    /// @param keepingTopics the IDs of the changed members whose topics the store has
+    /// @param replacesAll true if the save replaces the stored group
+    record Changes(
+            List<ConsumerGroupImage.Member> changed,
+            List<String> removed,
+            Set<String> keepingTopics,
+            boolean replacesAll) {}
 
-    /// Starts a save and returns the ids of its members. [#onSaveCompleted(boolean)] completes it.
-    Set<String> beginSave() {
-        check(inFlight.isEmpty(), "a save of %s members is already in flight", inFlight.size());
-        inFlight = Set.copyOf(unsaved);
-        unsaved.clear();
-        return inFlight;
+    /// Starts a save of as many changes as fit. [#onSaveCompleted(boolean)] completes it.
+    ///
+    /// A removal precedes the member that has taken over its instance id. The classic members of an
+    /// upgraded group already own their partitions, so the first save has all of them.
+    ///
+    /// @param omitsStoredTopics whether the cluster supports `keepingTopics`
+    Changes beginSave(boolean omitsStoredTopics) {
+        Predicate<ConsumerMember> keepsTopics =
+                member ->
+                        omitsStoredTopics
+                                && member.subscription.names().equals(member.storedTopics);
+        var save =
+                unsaved.beginSave(
+                        id -> !members.containsKey(id) || (isNew && members.get(id).isClassic()),
+                        id ->
+                                members.containsKey(id)
+                                        ? members.get(id)
+                                                .savedBytes(!keepsTopics.test(members.get(id)))
+                                        : id.length());
+        var changed = new ArrayList<ConsumerGroupImage.Member>();
+        var removed = new ArrayList<String>();
+        var keepingTopics = new HashSet<String>();
+        for (var id : new TreeSet<>(save.memberIds())) {
+            var member = members.get(id);
+            if (member == null) {
+                removed.add(id);
+                continue;
+            }
+            var image = member.toImage(save.withheld());
+            if (image.partitions().size() < member.partitions.size()) {
+                unsaved.add(id);
+            }
+            if (keepsTopics.test(member)) {
+                keepingTopics.add(id);
+                changed.add(image.withTopics(TopicNames.NONE));
+            } else {
+                member.storedTopics = null;
+                savingTopics.put(member, member.subscription.names());
+                changed.add(image);
+            }
+        }
+        return new Changes(
+                List.copyOf(changed), List.copyOf(removed), Set.copyOf(keepingTopics), isNew);
     }
 
     void onSaveCompleted(boolean saved) {
         if (saved) {
             isNew = false;
-        } else {
-            unsaved.addAll(inFlight);
+            savingTopics.forEach((member, topics) -> member.storedTopics = topics);
         }
-        inFlight = Set.of();
+        savingTopics.clear();
+        unsaved.onSaveCompleted(saved);
+    }
+
+    /// Records that the members were read from the store.
+    void onRestored() {
+        isNew = false;
+        unsaved.clear();
+        members.values().forEach(member -> member.storedTopics = member.subscription.names());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
@@ -32,6 +33,10 @@ final class ConsumerGroupFixture {
     final Set<String> denied = new HashSet<>();
 
     boolean authorizerFails;
+
+    /// If false, the test begins the saves.
+    boolean savesAtOnce = true;
+
     private ClusterImage image = store.image();
     private TopicsSnapshot currentTopics = TopicsSnapshot.of(image);
 
@@ -96,8 +101,8 @@ final class ConsumerGroupFixture {
     }
 
     private void save() {
-        if (group.mayBeginSave()) {
-            store.apply(group.beginSave(MetadataCommand.ANY_COORDINATOR));
+        while (savesAtOnce && group.mayBeginSave()) {
+            store.apply(group.beginSave(MetadataCommand.ANY_COORDINATOR, FeatureLevel.NEWEST));
             group.onSaveCompleted(true);
         }
     }

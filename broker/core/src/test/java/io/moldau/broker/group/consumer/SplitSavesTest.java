@@ -1,0 +1,73 @@
+package io.moldau.broker.group.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.ConsumerGroupImage;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.codec.CommandCodec;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/// Saves a consumer group whose changes exceed one command.
+class SplitSavesTest {
+    private static final int MEMBERS = 8;
+
+    /// Three such subscriptions fill a command.
+    private static List<String> longSubscription(int variant) {
+        return List.of("t", variant + "x".repeat((int) UnsavedMembers.COMMAND_BYTES / 3));
+    }
+
+    @Property(tries = 6, seed = "1")
+    void everyCommandFitsAndLeavesEachPartitionOneOwner(
+            @ForAll long seed, @ForAll boolean omitsStoredTopics) {
+        var random = new Random(seed);
+        int level = omitsStoredTopics ? FeatureLevel.NEWEST : FeatureLevel.LOG_COMPARISONS.number();
+        var fixture = ConsumerGroupFixture.stable(24, "first");
+        fixture.savesAtOnce = false;
+        for (int step = 0; step < 30; step++) {
+            if (fixture.clients.size() < MEMBERS) {
+                fixture.client("m" + random.nextInt(1_000_000)).topics =
+                        longSubscription(random.nextInt(3));
+            } else {
+                fixture.clients.get(random.nextInt(MEMBERS)).leaves();
+            }
+            var changing = fixture.clients.get(random.nextInt(fixture.clients.size()));
+            changing.topics = longSubscription(random.nextInt(3));
+            changing.sendsFullRequest = true;
+            Collections.shuffle(fixture.clients, random);
+            fixture.clients.forEach(ConsumerGroupFixture.Client::heartbeats);
+            for (int i = random.nextInt(3); i > 0 && fixture.group.mayBeginSave(); i--) {
+                boolean isKnown = random.nextInt(4) > 0;
+                save(fixture, level, isKnown || random.nextBoolean(), isKnown);
+            }
+        }
+        while (fixture.group.mayBeginSave()) {
+            save(fixture, level, true, true);
+        }
+
+        assertThat(fixture.store.image().consumerGroup("g").members().values())
+                .containsExactlyInAnyOrderElementsOf(
+                        fixture.group.view().members().stream()
+                                .map(ConsumerGroupView.Member::image)
+                                .toList());
+    }
+
+    private static void save(
+            ConsumerGroupFixture fixture, int level, boolean isApplied, boolean isKnown) {
+        var command = fixture.group.beginSave(MetadataCommand.ANY_COORDINATOR, level);
+        var encoded = CommandCodec.encode(command);
+        assertThat((long) encoded.getSerializedSize())
+                .isLessThan(3 * UnsavedMembers.COMMAND_BYTES / 2);
+        if (isApplied) {
+            fixture.store.apply(CommandCodec.decode(encoded));
+        }
+        fixture.group.onSaveCompleted(isKnown);
+        assertThat(fixture.store.image().consumerGroup("g").members().values())
+                .flatExtracting(ConsumerGroupImage.Member::partitions)
+                .doesNotHaveDuplicates();
+    }
+}
