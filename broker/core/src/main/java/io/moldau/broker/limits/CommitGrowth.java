@@ -57,6 +57,20 @@ final class CommitGrowth {
         return growth;
     }
 
+    static boolean isNewState(
+            MetadataStore store,
+            String groupId,
+            OffsetCommitRequestData.OffsetCommitRequestTopic topic,
+            OffsetCommitRequestData.OffsetCommitRequestPartition partition) {
+        var growth = new CommitGrowth(store, groupId);
+        growth.add(
+                topic.name(),
+                topic.topicId(),
+                partition.partitionIndex(),
+                partition.committedMetadata());
+        return growth.newBytes > 0;
+    }
+
     /// Returns an upper bound that needs no look at the committed offsets.
     static long bytesMax(String groupId, long partitions, long metadataChars) {
         return partitions * PARTITION_BYTES_MAX + 2 * (groupId.length() + metadataChars);

@@ -183,9 +183,7 @@ final class GroupAdmission {
         }
         long limit = ResourceLimit.GROUPS.valueIn(config);
         if (groups.isStale(1, limit)) {
-            long offsetsOnly =
-                    store.offsets().groups().stream().filter(id -> !image.hasGroup(id)).count();
-            groups.update(offsetsOnly + image.groupCount());
+            groups.update(StateCounts.groups(store));
         }
         if (!groups.fits(1, limit)) {
             return reject(ResourceLimit.GROUPS, groups, 1, limit);

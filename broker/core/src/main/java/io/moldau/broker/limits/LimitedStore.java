@@ -20,11 +20,9 @@ import io.moldau.metadata.TopicImage;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
@@ -62,20 +60,7 @@ public final class LimitedStore implements MetadataStore {
         this.store = store;
         this.memory = memory;
         this.settings = settings;
-        usage.put(ResourceLimit.TOPICS, new Usage(LimitedStore::userTopics));
-        usage.put(ResourceLimit.PARTITIONS, new Usage(image -> image.partitionCounts().total()));
-        usage.put(
-                ResourceLimit.TRANSACTIONAL_IDS,
-                new Usage(image -> image.transactions().all().size()));
-        usage.put(ResourceLimit.ACLS, new Usage(image -> image.acls().size()));
-        usage.put(ResourceLimit.USERS, new Usage(image -> image.users().size()));
-        usage.put(ResourceLimit.TOKENS, new Usage(image -> image.tokens().size()));
-        usage.put(ResourceLimit.QUOTAS, new Usage(image -> image.quotas().size()));
-        usage.put(
-                ResourceLimit.CONFIG_RESOURCES,
-                new Usage(image ->
-                        (long) image.configCount(ConfigResource.Type.GROUP)
-                                + image.configCount(ConfigResource.Type.CLIENT_METRICS)));
+        StateCounts.IN_IMAGE.forEach((limit, counter) -> usage.put(limit, new Usage(counter)));
     }
 
     @Override
@@ -176,18 +161,6 @@ public final class LimitedStore implements MetadataStore {
             usage.get(limit).used -= rejected ? amount : 0;
             usage.get(limit).inFlight--;
         });
-    }
-
-    /// The first group or transaction must not take the place of a user's topic.
-    private static long userTopics(ClusterImage image) {
-        return image.topics().size()
-                - Stream.of(
-                                Topic.GROUP_METADATA_TOPIC_NAME,
-                                Topic.TRANSACTION_STATE_TOPIC_NAME,
-                                Topic.SHARE_GROUP_STATE_TOPIC_NAME)
-                        .map(image::topic)
-                        .filter(Objects::nonNull)
-                        .count();
     }
 
     /// Internal topics are exempt: groups and transactions depend on them.

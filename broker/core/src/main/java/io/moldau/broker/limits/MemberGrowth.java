@@ -2,9 +2,12 @@ package io.moldau.broker.limits;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.HeapSize;
+import io.moldau.metadata.TopicNames;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
+import org.jspecify.annotations.Nullable;
 
 /// The bytes by which a request enlarges the saved members of a classic or consumer group.
 final class MemberGrowth {
@@ -13,18 +16,51 @@ final class MemberGrowth {
 
     private MemberGrowth() {}
 
-    static long of(JoinGroupRequestData join, ClusterImage image) {
+    static long of(JoinGroupRequestData join, String memberId, ClusterImage image) {
         long sent =
                 join.protocols().stream().mapToLong(protocol -> protocol.metadata().length).sum();
         var group = image.group(join.groupId());
         if (sent > VARIATION_BYTES && group != null) {
             for (var member : group.members()) {
-                if (member.memberId().equals(join.memberId())) {
+                if (member.memberId().equals(memberId)) {
                     sent -= (long) join.protocols().size() * member.subscription().size();
                 }
             }
         }
+        var upgraded = image.consumerGroup(join.groupId());
+        var saved = upgraded == null ? null : upgraded.members().get(memberId);
+        if (saved != null && saved.classic() != null) {
+            sent -=
+                    saved.classic().protocols().stream()
+                            .mapToLong(protocol -> protocol.metadata().size())
+                            .sum();
+        }
         return sent > VARIATION_BYTES ? sent : 0;
+    }
+
+    /// Returns the ID of the saved classic or consumer group member that a joining one replaces, or
+    /// null. A static member replaces the one with its instance ID.
+    static @Nullable String replacedBy(
+            String groupId, String memberId, @Nullable String instanceId, ClusterImage image) {
+        var consumers = image.consumerGroup(groupId);
+        if (consumers != null && consumers.members().containsKey(memberId)) {
+            return memberId;
+        }
+        if (instanceId == null) {
+            return null;
+        }
+        var classic = image.group(groupId);
+        return Stream.concat(
+                        Stream.ofNullable(consumers)
+                                .flatMap(group -> group.members().values().stream())
+                                .filter(member -> instanceId.equals(member.instanceId()))
+                                .map(member -> member.memberId()),
+                        Stream.ofNullable(classic)
+                                .flatMap(group -> group.members().stream())
+                                .filter(member -> instanceId.equals(member.instanceId()))
+                                .map(member -> member.memberId()))
+                .findAny()
+                .orElse(null);
     }
 
     static long of(SyncGroupRequestData sync, ClusterImage image) {
@@ -37,18 +73,31 @@ final class MemberGrowth {
         return sent > VARIATION_BYTES ? sent : 0;
     }
 
-    static long of(ConsumerGroupHeartbeatRequestData heartbeat, ClusterImage image) {
+    /// A list of topics that a member of the group already has is shared.
+    static long of(
+            ConsumerGroupHeartbeatRequestData heartbeat, String memberId, ClusterImage image) {
         var topics = heartbeat.subscribedTopicNames();
         var regex = heartbeat.subscribedTopicRegex();
         if (topics == null && regex == null) {
             return 0;
         }
         var group = image.consumerGroup(heartbeat.groupId());
-        var member = group == null ? null : group.members().get(heartbeat.memberId());
-        long saved =
-                member == null
+        var member = group == null ? null : group.members().get(memberId);
+        long added =
+                regex == null
                         ? 0
-                        : HeapSize.of(member.topics()) + HeapSize.of(member.topicRegex());
-        return Math.max(0, HeapSize.of(topics) + HeapSize.of(regex) - saved);
+                        : HeapSize.of(regex)
+                                - (member == null ? 0 : HeapSize.of(member.topicRegex()));
+        if (topics != null) {
+            var names = TopicNames.sorted(topics);
+            if (group == null
+                    || group.members().values().stream()
+                            .noneMatch(other -> other.topics().equals(names))) {
+                added +=
+                        HeapSize.ofTopicNames(names)
+                                - (member == null ? 0 : HeapSize.ofTopicNames(member.topics()));
+            }
+        }
+        return Math.max(0, added);
     }
 }

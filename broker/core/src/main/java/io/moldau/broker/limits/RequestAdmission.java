@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
@@ -63,31 +64,30 @@ public final class RequestAdmission {
 
     /// Returns handlers that check each request before the given ones see it.
     public List<RequestHandler<?, ?>> wrap(List<RequestHandler<?, ?>> handlers) {
-        return handlers.stream()
-                .<RequestHandler<?, ?>>map(handler ->
-                        UNCHECKED.contains(handler.key())
-                                ? handler
-                                : new LimitedHandler<>(handler, this))
-                .toList();
+        return handlers.stream().<RequestHandler<?, ?>>map(this::wrap).toList();
+    }
+
+    @SuppressWarnings("unchecked") // The API key determines the message classes.
+    private RequestHandler<?, ?> wrap(RequestHandler<?, ?> handler) {
+        if (handler.key() == ApiKeys.OFFSET_COMMIT) {
+            return new LimitedCommitHandler(
+                    (RequestHandler<OffsetCommitRequestData, OffsetCommitResponseData>) handler,
+                    this,
+                    store);
+        }
+        return UNCHECKED.contains(handler.key()) ? handler : new LimitedHandler<>(handler, this);
     }
 
     /// Completes with the rejection, or with null. It is complete on return unless the request adds
     /// a group member or member metadata.
     CompletableFuture<Outcome.@Nullable Rejected> check(ApiMessage request) {
         return switch (request) {
-            case JoinGroupRequestData join when join.memberId().isEmpty() ->
-                    groups.admitMember(
-                            join.groupId(),
-                            join.protocols().stream()
-                                    .mapToLong(protocol -> protocol.metadata().length)
-                                    .sum());
-            case JoinGroupRequestData join -> admitBytes(MemberGrowth.of(join, store.image()));
+            case JoinGroupRequestData join -> checkJoin(join);
             case SyncGroupRequestData sync -> admitBytes(MemberGrowth.of(sync, store.image()));
             case ConsumerGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() == 0 ->
-                    groups.admitMember(
-                            heartbeat.groupId(), MemberGrowth.of(heartbeat, store.image()));
+                    checkJoin(heartbeat);
             case ConsumerGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() > 0 ->
-                    admitBytes(MemberGrowth.of(heartbeat, store.image()));
+                    admitBytes(MemberGrowth.of(heartbeat, heartbeat.memberId(), store.image()));
             case StreamsGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() == 0 ->
                     checkJoin(heartbeat);
             case StreamsGroupHeartbeatRequestData heartbeat when heartbeat.memberEpoch() > 0 ->
@@ -95,7 +95,7 @@ public final class RequestAdmission {
             case ShareGroupHeartbeatRequestData heartbeat -> checkShareMember(heartbeat);
             case AlterShareGroupOffsetsRequestData alter ->
                     resultOf(groups.admitCommit(alter.groupId(), 0, () -> 0));
-            case OffsetCommitRequestData commit -> resultOf(checkCommit(commit));
+
             case TxnOffsetCommitRequestData commit -> resultOf(checkCommit(commit));
             default -> resultOf(checkCost(request));
         };
@@ -103,6 +103,31 @@ public final class RequestAdmission {
 
     private CompletableFuture<Outcome.@Nullable Rejected> admitBytes(long added) {
         return added > 0 ? groups.admitBytes(added) : ADMITTED;
+    }
+
+    private CompletableFuture<Outcome.@Nullable Rejected> checkJoin(JoinGroupRequestData join) {
+        var image = store.image();
+        var memberId =
+                join.memberId().isEmpty()
+                        ? MemberGrowth.replacedBy(join.groupId(), "", join.groupInstanceId(), image)
+                        : join.memberId();
+        return memberId == null
+                ? groups.admitMember(
+                        join.groupId(),
+                        join.protocols().stream()
+                                .mapToLong(protocol -> protocol.metadata().length)
+                                .sum())
+                : admitBytes(MemberGrowth.of(join, memberId, image));
+    }
+
+    private CompletableFuture<Outcome.@Nullable Rejected> checkJoin(
+            ConsumerGroupHeartbeatRequestData join) {
+        var image = store.image();
+        var replaced =
+                MemberGrowth.replacedBy(join.groupId(), join.memberId(), join.instanceId(), image);
+        return replaced == null
+                ? groups.admitMember(join.groupId(), MemberGrowth.of(join, join.memberId(), image))
+                : admitBytes(MemberGrowth.of(join, replaced, image));
     }
 
     private CompletableFuture<Outcome.@Nullable Rejected> checkShareMember(
@@ -115,7 +140,7 @@ public final class RequestAdmission {
         long added =
                 ShareGroupImage.Member.sizeBytes(heartbeat.subscribedTopicNames())
                         - (member == null ? 0 : ShareGroupImage.Member.sizeBytes(member.topics()));
-        if (heartbeat.memberEpoch() == 0) {
+        if (heartbeat.memberEpoch() == 0 && member == null) {
             return groups.admitMember(heartbeat.groupId(), Math.max(0, added));
         }
         return admitBytes(added);
@@ -126,7 +151,9 @@ public final class RequestAdmission {
             StreamsGroupHeartbeatRequestData join) {
         var saved = store.image().streamsGroup(join.groupId());
         boolean isMember = saved != null && saved.members().containsKey(join.memberId());
-        return groups.admitMember(join.groupId(), isMember ? 0 : StreamsHeartbeat.MEMBER_BYTES_MAX);
+        return isMember
+                ? checkGrowth(join)
+                : groups.admitMember(join.groupId(), StreamsHeartbeat.MEMBER_BYTES_MAX);
     }
 
     /// A member can enlarge its metadata after it has joined. Repeating it adds nothing.
@@ -182,7 +209,7 @@ public final class RequestAdmission {
                 : null;
     }
 
-    private Outcome.@Nullable Rejected checkCommit(OffsetCommitRequestData commit) {
+    Outcome.@Nullable Rejected checkCommit(OffsetCommitRequestData commit) {
         long partitions = 0;
         long metadataChars = 0;
         for (var topic : commit.topics()) {

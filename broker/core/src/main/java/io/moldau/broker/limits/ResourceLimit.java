@@ -38,6 +38,10 @@ enum ResourceLimit {
         this.setting = setting;
     }
 
+    String settingName() {
+        return setting.name();
+    }
+
     long valueIn(BrokerConfig config) {
         return config.getLong(setting);
     }

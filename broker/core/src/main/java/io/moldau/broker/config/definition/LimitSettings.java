@@ -35,7 +35,7 @@ public final class LimitSettings {
             ofInt(
                             "max.request.resources",
                             10_000,
-                            "The maximum number of ACLs, users, quotas, groups or"
+                            "The maximum number of ACLs, users, quotas or"
                                     + " configuration resources that one request may change.")
                     .withValidator(Range.atLeast(1))
                     .clusterWide();
@@ -66,7 +66,7 @@ public final class LimitSettings {
     public static final Setting MAX_GROUPS =
             stateLimit(
                     "max.groups",
-                    200_000,
+                    10_000_000,
                     "The maximum number of groups in the cluster, including those"
                             + " that only have committed offsets.");
     public static final Setting MAX_GROUP_MEMBERS_PER_NODE =
@@ -114,7 +114,7 @@ public final class LimitSettings {
     public static final Setting MAX_TRANSACTIONAL_IDS =
             stateLimit(
                     "max.transactional.ids",
-                    500_000,
+                    10_000_000,
                     "The maximum number of transactional ids in the cluster.");
     public static final Setting MAX_ACLS =
             stateLimit("max.acls", 500_000, "The maximum number of ACLs in the cluster.");

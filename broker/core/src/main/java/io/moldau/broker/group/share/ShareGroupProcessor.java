@@ -66,8 +66,14 @@ public final class ShareGroupProcessor {
     public CompletableFuture<Outcome> alterOffsets(String groupId, List<ShareStartOffset> offsets) {
         var image = context.store().image();
         var settings = type.settings(groupId, image);
+        // An offset that replaces a stored one adds nothing.
+        var group = image.shareGroups().group(groupId);
         var topics =
                 offsets.stream()
+                        .filter(offset ->
+                                group == null
+                                        || !group.partitions(offset.topicId())
+                                                .containsKey(offset.partition()))
                         .map(offset -> image.topicName(offset.topicId()))
                         .filter(Objects::nonNull)
                         .collect(Collectors.toSet());

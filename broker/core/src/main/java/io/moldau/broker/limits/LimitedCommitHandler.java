@@ -1,0 +1,80 @@
+package io.moldau.broker.limits;
+
+import io.moldau.broker.api.DelegatingHandler;
+import io.moldau.broker.api.RequestContext;
+import io.moldau.broker.api.RequestHandler;
+import io.moldau.metadata.MetadataStore;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.jspecify.annotations.NullMarked;
+
+/// Checks an OffsetCommit against the limits. If it exceeds one, only the partitions that would be
+/// new state are rejected, so that the group keeps its progress in the others.
+@NullMarked
+final class LimitedCommitHandler
+        extends DelegatingHandler<OffsetCommitRequestData, OffsetCommitResponseData> {
+    private final RequestAdmission admission;
+    private final MetadataStore store;
+
+    LimitedCommitHandler(
+            RequestHandler<OffsetCommitRequestData, OffsetCommitResponseData> handler,
+            RequestAdmission admission,
+            MetadataStore store) {
+        super(handler);
+        this.admission = admission;
+        this.store = store;
+    }
+
+    @Override
+    public CompletableFuture<OffsetCommitResponseData> handle(
+            RequestContext context, OffsetCommitRequestData request) {
+        var rejection = admission.checkCommit(request);
+        if (rejection == null) {
+            return handler.handle(context, request);
+        }
+        var replacing = select(request, false);
+        if (replacing.topics().isEmpty() || admission.checkCommit(replacing) != null) {
+            return CompletableFuture.completedFuture(
+                    handler.errorResponse(request, rejection.error(), rejection.message()));
+        }
+        var errors =
+                handler.errorResponse(
+                        select(request, true), rejection.error(), rejection.message());
+        return handler.handle(context, replacing).thenApply(response -> merge(response, errors));
+    }
+
+    private OffsetCommitRequestData select(OffsetCommitRequestData request, boolean isNewState) {
+        var selected = request.duplicate();
+        for (var topic : selected.topics()) {
+            topic.partitions()
+                    .removeIf(partition ->
+                            isNewState
+                                    != CommitGrowth.isNewState(
+                                            store, request.groupId(), topic, partition));
+        }
+        selected.topics().removeIf(topic -> topic.partitions().isEmpty());
+        return selected;
+    }
+
+    /// Lists each topic once, because some clients expect that.
+    private static OffsetCommitResponseData merge(
+            OffsetCommitResponseData response, OffsetCommitResponseData errors) {
+        var byTopic =
+                new LinkedHashMap<List<?>, OffsetCommitResponseData.OffsetCommitResponseTopic>();
+        Stream.concat(response.topics().stream(), errors.topics().stream())
+                .forEach(topic ->
+                        byTopic.merge(
+                                List.of(topic.name(), topic.topicId()),
+                                topic.duplicate(),
+                                (first, second) -> {
+                                    first.partitions().addAll(second.partitions());
+                                    return first;
+                                }));
+        return new OffsetCommitResponseData().setTopics(new ArrayList<>(byTopic.values()));
+    }
+}
