@@ -54,7 +54,7 @@ final class ImpairmentChecker {
             var topic = cluster.topicOf(logIndex);
             var old = before.partition(topic, cluster.partitionOf(logIndex));
             var now = cluster.partition(logIndex);
-            int minIsr = PartitionRules.of(topic, before).minIsr();
+            int minIsr = PartitionRules.of(topic, before).minIsr(old);
             require(
                     now.isr().size() >= Math.min(old.isr().size(), effective(minIsr, now))
                             && (now.leader() != PartitionImage.NO_LEADER

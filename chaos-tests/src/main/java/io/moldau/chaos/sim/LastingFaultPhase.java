@@ -168,7 +168,8 @@ final class LastingFaultPhase {
                             .filter(id -> !faulty.contains(cluster.node(id)))
                             .count();
             int minIsr =
-                    PartitionRules.of(cluster.topicOf(logIndex), cluster.latestImage()).minIsr();
+                    PartitionRules.of(cluster.topicOf(logIndex), cluster.latestImage())
+                            .configuredMinIsr();
             int needed = isDataLog(logIndex) ? ImpairmentChecker.effective(minIsr, partition) : 1;
             if (healthy >= needed) {
                 available.add(logIndex);

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -140,16 +141,16 @@ public enum ReplicationMutant implements MutationHooks {
     /// The leader uses a per-node `min.insync.replicas`, while elections use the cluster's value.
     USES_A_PER_NODE_MIN_ISR(null, null) {
         @Override
-        public int minIsr(String topic, ClusterImage image, ConfigService settings) {
+        public int minIsr(TopicPartition name, ClusterImage image, ConfigService settings) {
             var own =
-                    image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                    image.configs(new ConfigResource(ConfigResource.Type.TOPIC, name.topic()))
                             .get(MIN_ISR);
             var node = Integer.toString(settings.current().nodeId());
             var ofNode =
                     image.configs(new ConfigResource(ConfigResource.Type.BROKER, node))
                             .get(MIN_ISR);
             return own != null || ofNode == null
-                    ? super.minIsr(topic, image, settings)
+                    ? super.minIsr(name, image, settings)
                     : Integer.parseInt(ofNode);
         }
     },

@@ -145,6 +145,6 @@ final class ComparisonEdit {
                                 report.former() != null && former.isr().contains(report.nodeId()))
                         .count();
         return reports.containsKey(former.leader())
-                && (elr.isEmpty() || losses >= Math.max(2, rules.minIsr()));
+                && (elr.isEmpty() || losses >= Math.max(2, rules.configuredMinIsr()));
     }
 }

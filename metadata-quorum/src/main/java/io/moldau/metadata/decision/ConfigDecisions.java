@@ -60,14 +60,20 @@ public final class ConfigDecisions {
     /// let an impaired replica leave the ISR, and enabling unclean leader election may elect a
     /// leader.
     private static ClusterImage reevaluatePartitions(ClusterImage image, ConfigResource resource) {
-        Predicate<PartitionImage> isAffected =
-                image.hasImpairedNodes() ? _ -> true : ConfigDecisions::isLeaderlessOrHasCandidates;
         if (resource.type() != ConfigResource.Type.TOPIC) {
-            return BulkPartitionUpdate.apply(image, isAffected, _ -> {});
+            return reevaluateAll(image);
         }
         var topic = Objects.requireNonNull(image.topic(resource.name()));
-        var changed = BulkPartitionUpdate.apply(topic, image, isAffected, _ -> {});
+        var changed = BulkPartitionUpdate.apply(topic, image, affectedIn(image), _ -> {});
         return changed == null ? image : new ImageEdit(image).put(changed).build();
+    }
+
+    static ClusterImage reevaluateAll(ClusterImage image) {
+        return BulkPartitionUpdate.apply(image, affectedIn(image), _ -> {});
+    }
+
+    private static Predicate<PartitionImage> affectedIn(ClusterImage image) {
+        return image.hasImpairedNodes() ? _ -> true : ConfigDecisions::isLeaderlessOrHasCandidates;
     }
 
     private static boolean isLeaderlessOrHasCandidates(PartitionImage partition) {

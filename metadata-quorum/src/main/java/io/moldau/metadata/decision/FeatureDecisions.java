@@ -60,14 +60,22 @@ public final class FeatureDecisions {
 
     private static ClusterImage withLevel(int level, ClusterImage image) {
         var edit = new ImageEdit(image).featureLevel(level);
-        if (image.supports(FeatureLevel.BALANCER) || !FeatureLevel.BALANCER.isIn(level)) {
-            return edit.build();
-        }
-        if (image.isNew() && !image.kafkaImport().hasStarted()) {
+        boolean addsBalancer =
+                !image.supports(FeatureLevel.BALANCER) && FeatureLevel.BALANCER.isIn(level);
+        if (addsBalancer && image.isNew() && !image.kafkaImport().hasStarted()) {
             edit.balancer(image.balancer().withEnabledByDefault());
         }
-        // The level may lower the effective minimum ISR of a reassignment, which ends eligibility.
-        return BulkPartitionUpdate.apply(edit.build(), PartitionImage::reassigning, _ -> {});
+        // Both levels may lower the effective minimum ISR, which ends eligibility.
+        var raised =
+                addsBalancer
+                        ? BulkPartitionUpdate.apply(
+                                edit.build(), PartitionImage::reassigning, _ -> {})
+                        : edit.build();
+        return !image.supports(FeatureLevel.DERIVED_MIN_ISR)
+                        && FeatureLevel.DERIVED_MIN_ISR.isIn(level)
+                        && PartitionRules.hasDefaultMinIsr(image)
+                ? ConfigDecisions.reevaluateAll(raised)
+                : raised;
     }
 
     /// Returns a rejection if the cluster's feature level does not support the command, otherwise

@@ -318,7 +318,8 @@ public final class PartitionChange {
         var target = new ArrayList<>(replicas);
         target.removeAll(removing);
         var remaining = intersect(isr, target);
-        if (remaining.size() >= Math.min(rules.minIsr(), target.size())) {
+        if (remaining.size()
+                >= Math.min(rules.minIsr(replicas.size() - adding.size()), target.size())) {
             replicas = List.copyOf(target);
             isr = remaining;
             adding = List.of();
@@ -352,7 +353,7 @@ public final class PartitionChange {
 
     private int effectiveMinIsr() {
         int uncounted = rules.countsAddingReplicas() ? 0 : adding.size();
-        return Math.min(rules.minIsr(), replicas.size() - uncounted);
+        return Math.min(rules.minIsr(replicas.size() - adding.size()), replicas.size() - uncounted);
     }
 
     private int electLeader() {

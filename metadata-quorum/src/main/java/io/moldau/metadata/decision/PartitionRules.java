@@ -4,8 +4,11 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImportImage;
 import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.TopicImage;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
@@ -14,17 +17,25 @@ import org.jspecify.annotations.Nullable;
 /// state of an import, and two topic configurations. The partition's leader uses the same
 /// configuration values.
 ///
-/// @param minIsr `min.insync.replicas`; the high watermark does not advance while the ISR is
-///   smaller
+/// @param configuredMinIsr the stored `min.insync.replicas`; see [#minIsr(int)]
+/// @param derivesMinIsr whether nobody has chosen that value
 /// @param uncleanElections `unclean.leader.election.enable`
 /// @param countsAddingReplicas see [#countsAddingReplicas(ClusterImage)]
 public record PartitionRules(
         Map<Integer, NodeImage> nodes,
         ImportImage kafkaImport,
-        int minIsr,
+        int configuredMinIsr,
+        boolean derivesMinIsr,
         boolean uncleanElections,
         boolean countsAddingReplicas,
         int featureLevel) {
+    /// An entry of the cluster-wide config that is present until a node's static config or an
+    /// operator sets `min.insync.replicas`.
+    public static final String DEFAULT_MIN_ISR_MARK =
+            "started-with:" + TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+
+    public static final String DEFAULT_MIN_ISR = "2";
+
     private static final ConfigResource CLUSTER_DEFAULTS =
             new ConfigResource(ConfigResource.Type.BROKER, "");
 
@@ -37,6 +48,7 @@ public record PartitionRules(
                 image.nodes(),
                 image.kafkaImport(),
                 parseMinIsr(minIsr),
+                derivesMinIsr(overridesOf(topic, image), image),
                 Boolean.parseBoolean(unclean),
                 countsAddingReplicas(image),
                 image.featureLevel());
@@ -50,9 +62,57 @@ public record PartitionRules(
         return !image.supports(FeatureLevel.BALANCER);
     }
 
+    /// Returns true if the cluster has the default of a new cluster, which nobody has chosen.
+    public static boolean hasDefaultMinIsr(ClusterImage image) {
+        var entries = image.configs(CLUSTER_DEFAULTS);
+        return entries.containsKey(DEFAULT_MIN_ISR_MARK)
+                && DEFAULT_MIN_ISR.equals(entries.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));
+    }
+
+    private static boolean derivesMinIsr(Map<String, String> overrides, ClusterImage image) {
+        return image.supports(FeatureLevel.DERIVED_MIN_ISR)
+                && !overrides.containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
+                && hasDefaultMinIsr(image);
+    }
+
+    /// Returns `min.insync.replicas` of a partition; the high watermark does not advance while the
+    /// ISR is smaller. With two replicas, the default would reject writes whenever one of their
+    /// nodes restarts.
+    ///
+    /// @param replicas without those that a reassignment is adding
+    public int minIsr(int replicas) {
+        return derivesMinIsr && replicas == 2 ? 1 : configuredMinIsr;
+    }
+
+    public int minIsr(PartitionImage partition) {
+        return minIsr(partition.originalReplicaCount());
+    }
+
+    /// While the replication factor changes, returns the value of the partitions that have more
+    /// replicas.
+    public int minIsr(TopicImage topic) {
+        return derivesMinIsr
+                ? minIsr(
+                        topic.partitions().stream()
+                                .mapToInt(PartitionImage::originalReplicaCount)
+                                .max()
+                                .orElse(0))
+                : configuredMinIsr;
+    }
+
+    /// Returns the configured value for a partition that the image lacks.
+    public static int minIsrOf(TopicPartition name, ClusterImage image) {
+        var rules = of(name.topic(), image);
+        var partition = image.partition(name.topic(), name.partition());
+        return partition == null ? rules.configuredMinIsr : rules.minIsr(partition);
+    }
+
+    private static Map<String, String> overridesOf(String topic, ClusterImage image) {
+        return image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+    }
+
     private static @Nullable String setting(String topic, String name, ClusterImage image) {
-        var topicOverride =
-                image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)).get(name);
+        var topicOverride = overridesOf(topic, image).get(name);
         return topicOverride == null
                 ? image.configs(CLUSTER_DEFAULTS).get(name)
                 : topicOverride.strip();

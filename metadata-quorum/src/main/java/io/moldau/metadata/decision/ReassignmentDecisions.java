@@ -65,8 +65,8 @@ public final class ReassignmentDecisions {
         var target = requested.target();
         var rejection =
                 target == null
-                        ? cancel(before, rules.minIsr(), change)
-                        : startIfValid(before, target, rules.minIsr(), change);
+                        ? cancel(before, rules.minIsr(before), change)
+                        : startIfValid(before, target, rules.minIsr(before), change);
         if (rejection != null) {
             return LeaderDecisions.outcomeOf(requested.topic(), requested.partition(), rejection);
         }

@@ -307,7 +307,7 @@ class PartitionLifecyclePropertyTest {
     }
 
     private static int minIsr(ClusterImage image) {
-        return PartitionRules.of("t0", image).minIsr();
+        return PartitionRules.of("t0", image).configuredMinIsr();
     }
 
     private static void assertInvariants(PartitionImage partition, ClusterImage image) {
@@ -322,7 +322,7 @@ class PartitionLifecyclePropertyTest {
         assertThat(partition.replicas()).containsAll(partition.elr());
         if (!partition.elr().isEmpty()) {
             assertThat(partition.isr().size())
-                    .isLessThan(Math.min(rules.minIsr(), partition.replicas().size()));
+                    .isLessThan(Math.min(rules.configuredMinIsr(), partition.replicas().size()));
         }
         assertThat(partition.replicas()).containsAll(partition.addingReplicas());
         assertThat(partition.replicas()).containsAll(partition.removingReplicas());

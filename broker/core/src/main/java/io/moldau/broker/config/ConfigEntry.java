@@ -35,4 +35,18 @@ public record ConfigEntry(
                 true,
                 false);
     }
+
+    /// Returns this entry with a default that no setting provides.
+    ConfigEntry withDefault(String derived) {
+        var synonym = new Synonym(name, Optional.of(derived), ConfigSource.DEFAULT_CONFIG);
+        return new ConfigEntry(
+                name,
+                synonym.value(),
+                synonym.source(),
+                type,
+                List.of(synonym),
+                documentation,
+                readOnly,
+                sensitive);
+    }
 }

@@ -187,7 +187,10 @@ public final class ConfigService implements ImageListener {
     /// Returns the number of in-sync replicas that `acks=all` requires for a topic. Leader
     /// elections use the same value.
     public int minInsyncReplicas(String topic) {
-        return PartitionRules.of(topic, image).minIsr();
+        var latest = image;
+        var rules = PartitionRules.of(topic, latest);
+        var existing = latest.topic(topic);
+        return existing == null ? rules.configuredMinIsr() : rules.minIsr(existing);
     }
 
     /// Returns the effective log config of a topic.

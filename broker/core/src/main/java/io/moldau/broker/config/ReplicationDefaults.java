@@ -1,9 +1,16 @@
 package io.moldau.broker.config;
 
+import static io.moldau.metadata.decision.PartitionRules.DEFAULT_MIN_ISR;
+import static io.moldau.metadata.decision.PartitionRules.DEFAULT_MIN_ISR_MARK;
+import static io.moldau.metadata.decision.PartitionRules.hasDefaultMinIsr;
+
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
+import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.PartitionRules;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /// The defaults of a cluster that was bootstrapped with three or more nodes: three replicas and
 /// `min.insync.replicas=2`. Any setting takes precedence; see decision 0043.
@@ -21,7 +29,6 @@ public final class ReplicationDefaults {
     /// The default replication factor, and the fewest nodes with which a cluster gets it.
     public static final int REPLICAS = 3;
 
-    private static final String MIN_ISR_VALUE = "2";
     private static final String FACTOR = LogSettings.DEFAULT_REPLICATION_FACTOR.name();
     private static final String MIN_ISR = LogSettings.MIN_INSYNC_REPLICAS.name();
 
@@ -29,9 +36,6 @@ public final class ReplicationDefaults {
     private static final String PREFIX = "started-with:";
 
     private static final String FACTOR_MARK = PREFIX + FACTOR;
-
-    /// Present until a node's static config or an operator sets `min.insync.replicas`.
-    private static final String MIN_ISR_MARK = PREFIX + MIN_ISR;
 
     private static final ConfigResource ALL_NODES =
             new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -57,7 +61,13 @@ public final class ReplicationDefaults {
         var factor = Integer.toString(REPLICAS);
         return staticConfig.containsKey(MIN_ISR)
                 ? Map.of(FACTOR_MARK, factor)
-                : Map.of(FACTOR_MARK, factor, MIN_ISR, MIN_ISR_VALUE, MIN_ISR_MARK, MIN_ISR_VALUE);
+                : Map.of(
+                        FACTOR_MARK,
+                        factor,
+                        MIN_ISR,
+                        DEFAULT_MIN_ISR,
+                        DEFAULT_MIN_ISR_MARK,
+                        DEFAULT_MIN_ISR);
     }
 
     /// Returns true if the cluster has these defaults.
@@ -76,11 +86,6 @@ public final class ReplicationDefaults {
                         .filter(node -> !image.balancer().isDraining(node.id()))
                         .count();
         return Map.of(FACTOR, Integer.toString(Math.clamp(brokers, 1, REPLICAS)));
-    }
-
-    private static boolean hasDefaultMinIsr(ClusterImage image) {
-        var entries = image.configs(ALL_NODES);
-        return entries.containsKey(MIN_ISR_MARK) && MIN_ISR_VALUE.equals(entries.get(MIN_ISR));
     }
 
     /// Returns the command with which a node's own `min.insync.replicas` replaces the default. Once
@@ -107,7 +112,7 @@ public final class ReplicationDefaults {
             return changes;
         }
         var all = new ArrayList<>(changes);
-        all.add(ConfigChange.delete(MIN_ISR_MARK));
+        all.add(ConfigChange.delete(DEFAULT_MIN_ISR_MARK));
         return all;
     }
 
@@ -118,10 +123,33 @@ public final class ReplicationDefaults {
         return factor == null ? Map.of() : Map.of(FACTOR_MARK, factor);
     }
 
-    /// Returns the overrides of a new topic. With two replicas it gets `min.insync.replicas=1`
-    /// unless someone has chosen a value: the default would make it reject `acks=all` whenever one
-    /// of its nodes restarts.
+    /// Returns the overrides of a new topic. The derived value is stored while a node may not
+    /// derive it.
     public static Map<String, String> topicOverrides(
+            int replicas, Map<String, String> requested, ClusterImage image) {
+        return image.supports(FeatureLevel.DERIVED_MIN_ISR)
+                ? requested
+                : withDerivedMinIsr(replicas, requested, image);
+    }
+
+    /// Returns a topic's entries with the `min.insync.replicas` that its partitions have.
+    public static List<ConfigEntry> describe(
+            TopicImage topic, List<ConfigEntry> entries, ClusterImage image) {
+        var rules = PartitionRules.of(topic.name(), image);
+        int minIsr = rules.minIsr(topic);
+        return minIsr == rules.configuredMinIsr()
+                ? entries
+                : entries.stream()
+                        .map(entry ->
+                                entry.name().equals(MIN_ISR)
+                                                && entry.source() != ConfigSource.TOPIC_CONFIG
+                                        ? entry.withDefault(Integer.toString(minIsr))
+                                        : entry)
+                        .toList();
+    }
+
+    /// Adds the value that [PartitionRules#minIsr(int)] derives, if it differs from the cluster's.
+    public static Map<String, String> withDerivedMinIsr(
             int replicas, Map<String, String> requested, ClusterImage image) {
         if (replicas != 2 || requested.containsKey(MIN_ISR) || !hasDefaultMinIsr(image)) {
             return requested;

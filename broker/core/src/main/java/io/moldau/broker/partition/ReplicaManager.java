@@ -49,7 +49,7 @@ public final class ReplicaManager {
     private final Shards shards;
     private final LogManager logManager;
     private final Function<String, LogConfig> configOf;
-    private final ToIntBiFunction<String, ClusterImage> minInsyncReplicasIn;
+    private final ToIntBiFunction<TopicPartition, ClusterImage> minInsyncReplicasIn;
     private final Clock clock;
     private final AppendScheduler appendScheduler;
     private final Map<TopicPartition, Partition> partitions = new ConcurrentHashMap<>();
@@ -70,15 +70,15 @@ public final class ReplicaManager {
     private int recoveryThreads;
 
     /// @param configOf returns the log config for a topic name
-    /// @param minInsyncReplicasIn returns a topic's `min.insync.replicas` from the same image that
-    ///   names the leader, because a stale leader must not use a newer value
+    /// @param minInsyncReplicasIn returns a partition's `min.insync.replicas` from the same image
+    ///   that names the leader, because a stale leader must not use a newer value
     public ReplicaManager(
             int nodeId,
             Shards shards,
             LogManager logManager,
             Clock clock,
             Function<String, LogConfig> configOf,
-            ToIntBiFunction<String, ClusterImage> minInsyncReplicasIn) {
+            ToIntBiFunction<TopicPartition, ClusterImage> minInsyncReplicasIn) {
         this.nodeId = nodeId;
         this.shards = shards;
         this.logManager = logManager;
@@ -244,7 +244,7 @@ public final class ReplicaManager {
 
     private PartitionView viewOf(
             TopicPartition name, PartitionImage assigned, ClusterImage source) {
-        int minIsr = minInsyncReplicasIn.applyAsInt(name.topic(), source);
+        int minIsr = minInsyncReplicasIn.applyAsInt(name, source);
         if (assigned.reassigning() && !PartitionRules.countsAddingReplicas(source)) {
             minIsr = Math.min(minIsr, assigned.originalReplicaCount());
         }
@@ -342,7 +342,9 @@ public final class ReplicaManager {
         boolean nodesDiffer = nodesDiffer(before, after);
         Consumer<Partition> update = partition -> updateLeader(partition, after, nodesDiffer);
         var resources = after.configChangesSince(before);
-        if (nodesDiffer || resources.stream().anyMatch(ConfigResource::isDefault)) {
+        if (nodesDiffer
+                || before.featureLevel() != after.featureLevel()
+                || resources.stream().anyMatch(ConfigResource::isDefault)) {
             partitions.values().forEach(update);
             return;
         }

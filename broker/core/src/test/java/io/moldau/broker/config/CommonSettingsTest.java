@@ -42,7 +42,7 @@ class CommonSettingsTest {
         alter("2", ConfigChange.set("min.insync.replicas", "1"));
 
         // then
-        assertThat(PartitionRules.of("t", image).minIsr()).isEqualTo(2);
+        assertThat(PartitionRules.of("t", image).configuredMinIsr()).isEqualTo(2);
         assertThat(nodes.values()).allMatch(node -> node.minInsyncReplicas("t") == 2);
         assertThat(valuesOnAllNodes("min.insync.replicas")).containsOnly("2");
     }
@@ -59,7 +59,7 @@ class CommonSettingsTest {
 
         // then
         assertThat(PartitionRules.of("t", image))
-                .matches(rules -> rules.minIsr() == 1 && !rules.uncleanElections());
+                .matches(rules -> rules.configuredMinIsr() == 1 && !rules.uncleanElections());
         assertThat(nodes.values()).allMatch(node -> node.minInsyncReplicas("t") == 1);
         assertThat(valuesOnAllNodes("min.insync.replicas")).containsOnly("1");
         assertThat(valuesOnAllNodes("unclean.leader.election.enable")).containsOnly("false");
@@ -88,7 +88,7 @@ class CommonSettingsTest {
 
         // then
         assertThat(PartitionRules.of("t", image))
-                .matches(rules -> rules.minIsr() == 2 && rules.uncleanElections());
+                .matches(rules -> rules.configuredMinIsr() == 2 && rules.uncleanElections());
     }
 
     @Test
@@ -239,7 +239,7 @@ class CommonSettingsTest {
         start(2, "min.insync.replicas=2");
 
         // then
-        assertThat(PartitionRules.of("t", image).minIsr()).isEqualTo(2);
+        assertThat(PartitionRules.of("t", image).configuredMinIsr()).isEqualTo(2);
     }
 
     private List<String> valuesOnAllNodes(String setting) {

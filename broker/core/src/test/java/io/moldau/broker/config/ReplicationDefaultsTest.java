@@ -154,7 +154,7 @@ class ReplicationDefaultsTest {
     }
 
     private void assertDefaults(int factor, int minIsr) {
-        assertThat(PartitionRules.of("t", image).minIsr()).isEqualTo(minIsr);
+        assertThat(PartitionRules.of("t", image).configuredMinIsr()).isEqualTo(minIsr);
         for (var node : nodes.values()) {
             var described = new HashMap<String, String>();
             node.current()

@@ -69,7 +69,7 @@ public final class ReplicaManagerFixture implements AutoCloseable {
                         logManager,
                         Clock.system(),
                         topic -> configs.getOrDefault(topic, LogConfig.defaults()),
-                        (topic, _) -> minInsyncReplicas.getOrDefault(topic, 1));
+                        (name, _) -> minInsyncReplicas.getOrDefault(name.topic(), 1));
         if (previous.node(NODE) == null) {
             apply(new MetadataCommand.SetClusterId("fixture-cluster-000001"));
             register(NODE, 9092);

@@ -178,7 +178,7 @@ final class ReplicationTestCluster implements AutoCloseable {
                             logManager,
                             Clock.system(),
                             _ -> config,
-                            (topic, in) -> PartitionRules.of(topic, in).minIsr());
+                            PartitionRules::minIsrOf);
             watch =
                     DiskMonitor.start(
                             List.of(dataDir),

@@ -143,7 +143,7 @@ final class StorageSubsystem implements Subsystem {
                         logManager,
                         node.clock(),
                         settings::logConfig,
-                        (topic, image) -> PartitionRules.of(topic, image).minIsr());
+                        PartitionRules::minIsrOf);
         replicaManager.setQuotas(
                 new ReplicationQuotas(
                         settings::overridesOf,

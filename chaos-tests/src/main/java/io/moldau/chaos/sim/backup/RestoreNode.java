@@ -137,7 +137,7 @@ final class RestoreNode implements BackupHost {
                         new LogManager(List.of(dataDir), assigned, _ -> executor::execute),
                         clock,
                         topic -> disk.logConfig(settings.logConfig(topic)),
-                        (topic, image) -> context.hooks().minIsr(topic, image, settings));
+                        (name, image) -> context.hooks().minIsr(name, image, settings));
         replicas.start(image());
         var owner = shared.own() == null ? null : startTiering(replicas, executor);
         var backups =

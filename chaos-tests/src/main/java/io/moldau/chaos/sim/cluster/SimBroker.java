@@ -134,8 +134,8 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                                 List.of(dataDir), node.assignedReplicas(), _ -> this::runOnDisk),
                         clock,
                         topic -> node.disk().logConfig(settings.logConfig(topic)),
-                        (topic, metadataImage) ->
-                                context.hooks().minIsr(topic, metadataImage, settings));
+                        (name, metadataImage) ->
+                                context.hooks().minIsr(name, metadataImage, settings));
         settings.onTopicConfigChanged(replicaManager::reconfigure);
         settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
         replicaManager.setQuotas(SimBalancer.quotasOf(context.scenario()));

@@ -26,6 +26,7 @@ import io.moldau.quorum.controller.HealthSettings;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 
@@ -160,8 +161,8 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
     ///
     /// @param image the image that determines the leader
     /// @param settings the node's current settings
-    default int minIsr(String topic, ClusterImage image, ConfigService settings) {
-        return PartitionRules.of(topic, image).minIsr();
+    default int minIsr(TopicPartition name, ClusterImage image, ConfigService settings) {
+        return PartitionRules.minIsrOf(name, image);
     }
 
     /// Returns whether the quorum checks the role of the command.

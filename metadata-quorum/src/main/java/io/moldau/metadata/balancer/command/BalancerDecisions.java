@@ -146,7 +146,7 @@ public final class BalancerDecisions {
         }
         int factor = command.replicationFactor();
         int brokers = remainingBrokers(image).size();
-        int minIsr = PartitionRules.of(topic.name(), image).minIsr();
+        int minIsr = PartitionRules.of(topic.name(), image).minIsr(topic);
         boolean shrinks =
                 topic.partitions().stream()
                         .anyMatch(partition -> partition.targetReplicas().size() > factor);

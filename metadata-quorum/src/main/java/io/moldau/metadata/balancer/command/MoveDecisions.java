@@ -65,7 +65,8 @@ final class MoveDecisions {
     private boolean cancel(TopicImage topic, PartitionImage before, PartitionChange change) {
         return Collections.disjoint(before.addingReplicas(), before.isr())
                 && Collections.disjoint(before.addingReplicas(), before.elr())
-                && ReassignmentDecisions.cancel(before, edit.rules(topic).minIsr(), change) == null;
+                && ReassignmentDecisions.cancel(before, edit.rules(topic).minIsr(before), change)
+                        == null;
     }
 
     private boolean mayStart(Move move, PartitionImage before) {
@@ -93,7 +94,7 @@ final class MoveDecisions {
             if (isRecreation(move, before) && !requestRegrowth(topic, before)) {
                 return false;
             }
-            ReassignmentDecisions.start(before, target, edit.rules(topic).minIsr(), change);
+            ReassignmentDecisions.start(before, target, edit.rules(topic).minIsr(before), change);
             if (move.reason().isForEvenLoad()) {
                 change.withPreferredLeader(target.getFirst());
             }

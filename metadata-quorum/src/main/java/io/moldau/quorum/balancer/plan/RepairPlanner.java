@@ -207,7 +207,7 @@ final class RepairPlanner {
                 && !image.reassigning()
                 && !partition.isInSync(node)
                 && image.isr().size()
-                        >= PartitionRules.of(partition.topic.name(), model.image).minIsr()
+                        >= PartitionRules.of(partition.topic.name(), model.image).minIsr(image)
                 && state.mayRegrow(partition.topic, image)
                 && NodeLoad.hasSize(model.request.loads(), image)
                 && node.hasSpaceFor(partition, MoveReason.RESTORE);

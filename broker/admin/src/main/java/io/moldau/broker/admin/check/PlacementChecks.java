@@ -42,7 +42,7 @@ record PlacementChecks(
                             "Restart the brokers with default.replication.factor=3, and run 'moldau configs set brokers min.insync.replicas=2'."));
         }
         addRisks(findings);
-        describe(topic -> rules(topic).minIsr() == 1 && riskOf(topic).isEmpty())
+        describe(topic -> rules(topic).minIsr(topic) == 1 && riskOf(topic).isEmpty())
                 .map(topics ->
                         Check.REPLICAS.warning(
                                 "With min.insync.replicas=1, a write with acks=all may be on only one node in %s."
@@ -82,7 +82,7 @@ record PlacementChecks(
                         .mapToInt(partition -> partition.originalReplicaCount())
                         .min()
                         .orElseThrow();
-        return ReplicationRisk.of(fewest, rules(topic).minIsr());
+        return ReplicationRisk.of(fewest, rules(topic).minIsr(fewest));
     }
 
     Finding voters() {
@@ -143,7 +143,7 @@ record PlacementChecks(
     }
 
     private boolean dependsOnOneRack(TopicImage topic) {
-        int minIsr = rules(topic).minIsr();
+        int minIsr = rules(topic).minIsr(topic);
         return topic.partitions().stream()
                 .anyMatch(partition -> outsideLargestRack(partition.originalReplicas()) < minIsr);
     }

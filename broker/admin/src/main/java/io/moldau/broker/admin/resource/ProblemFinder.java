@@ -132,14 +132,14 @@ public final class ProblemFinder {
             return;
         }
         for (var topic : image.topics()) {
-            int minIsr = PartitionRules.of(topic.name(), image).minIsr();
+            var rules = PartitionRules.of(topic.name(), image);
             for (int index = 0; !topic.internal() && index < topic.partitions().size(); index++) {
                 var partition = topic.partitions().get(index);
                 if (partition.leader() != PartitionImage.NO_LEADER) {
                     problems.checkReplicas(
                             new TopicPartition(topic.name(), index),
                             partition.originalReplicaCount(),
-                            minIsr);
+                            rules.minIsr(partition));
                 }
             }
         }
@@ -164,7 +164,7 @@ public final class ProblemFinder {
                     problems.addUnderReplicated(
                             new TopicPartition(topic.name(), index),
                             partition.isr().size(),
-                            PartitionRules.of(topic.name(), image).minIsr());
+                            PartitionRules.of(topic.name(), image).minIsr(partition));
                 }
             }
         }

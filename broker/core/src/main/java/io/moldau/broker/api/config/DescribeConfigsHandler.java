@@ -6,6 +6,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigEntry;
+import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.broker.config.ResourceSettings;
 import io.moldau.broker.security.CertificateValidity;
 import java.util.HashSet;
@@ -122,9 +123,14 @@ public final class DescribeConfigsHandler
 
     private List<ConfigEntry> entries(
             ConfigResource resource, Function<String, Optional<ConfigEntry>> groupDefaults) {
-        var overrides = metadata.image().configs(resource);
+        var image = metadata.image();
+        var overrides = image.configs(resource);
         return switch (resource.type()) {
-            case TOPIC -> settings.get().describeTopic(overrides);
+            case TOPIC -> {
+                var topic = image.topic(resource.name());
+                var entries = settings.get().describeTopic(overrides);
+                yield topic == null ? entries : ReplicationDefaults.describe(topic, entries, image);
+            }
             case BROKER ->
                     resource.isDefault()
                             ? settings.get().describeClusterDefault()

@@ -5,6 +5,7 @@ import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.RestoreTopic;
@@ -157,11 +158,13 @@ public final class CreateTopicsHandler
                 .setTopicId(topic.id())
                 .setNumPartitions(topic.partitions().size())
                 .setReplicationFactor((short) topic.partitions().getFirst().targetReplicas().size())
-                .setConfigs(configs(overrides));
+                .setConfigs(configs(topic, overrides));
     }
 
-    private List<CreatableTopicConfigs> configs(Map<String, String> overrides) {
-        return settings.get().describeTopic(overrides).stream()
+    private List<CreatableTopicConfigs> configs(TopicImage topic, Map<String, String> overrides) {
+        return ReplicationDefaults.describe(
+                        topic, settings.get().describeTopic(overrides), metadata.image())
+                .stream()
                 .map(entry ->
                         new CreatableTopicConfigs()
                                 .setName(entry.name())

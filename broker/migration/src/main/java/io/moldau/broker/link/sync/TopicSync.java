@@ -91,7 +91,7 @@ final class TopicSync {
                                     "read its configuration");
                     int factor = factorOfCopy(description, replicas);
                     var automatic =
-                            ReplicationDefaults.topicOverrides(factor, Map.of(), link.image());
+                            ReplicationDefaults.withDerivedMinIsr(factor, Map.of(), link.image());
                     var copied = TopicConfigs.of(config, link.settings().get(), automatic);
                     unsupported.addAll(copied.unsupported());
                     sync(linked, description, factor, copied.overrides());
