@@ -2,6 +2,8 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
+import io.moldau.broker.admin.resource.LimitProblems;
+import io.moldau.broker.admin.resource.ProblemSource;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.group.GroupHandlers;
@@ -91,6 +93,16 @@ record CoordinatorSubsystem(
         return GroupCoordinatorSettings.read(settings.current())
                 .withMaxMessageBytes(
                         settings.logConfig(Topic.GROUP_METADATA_TOPIC_NAME).maxMessageBytes());
+    }
+
+    @Override
+    public List<ProblemSource> problems() {
+        var memory = node.memory().account(MemoryUse.METADATA);
+        return List.of(
+                new LimitProblems(
+                        node.quorum(),
+                        node.settings()::current,
+                        () -> (double) memory.usedBytes() / Math.max(1, memory.limitBytes())));
     }
 
     @Override

@@ -32,6 +32,7 @@ public enum ProblemKind {
     BACKUP_INCOMPLETE(Severity.WARNING, Health.HEALTHY, "incomplete-backups"),
     BACKUP_DAMAGED(Severity.WARNING, Health.HEALTHY, "damaged-backups"),
     BACKUP_KEYS_DIFFER(Severity.WARNING, Health.HEALTHY, "backup-keys"),
+    ADDRESS_SHARED(Severity.WARNING, Health.HEALTHY, "advertised-addresses"),
     RECORDS_MAY_BE_LOST(Severity.WARNING, Health.HEALTHY, "lost-records"),
     TOPICS_AT_RISK(Severity.WARNING, Health.HEALTHY, "topics-at-risk"),
     DISK_FILLING(Severity.WARNING, Health.HEALTHY, "filling-disks"),
@@ -41,6 +42,7 @@ public enum ProblemKind {
     OVERLOADED(Severity.WARNING, Health.HEALTHY, "overloaded-nodes"),
     NODE_BUSY(Severity.WARNING, Health.HEALTHY, "busy-nodes"),
     NODE_NEAR_LIMIT(Severity.WARNING, Health.HEALTHY, "node-limits"),
+    CLUSTER_NEAR_LIMIT(Severity.WARNING, Health.HEALTHY, "cluster-limits"),
     GROUP_LAGGING(Severity.WARNING, Health.HEALTHY, "lagging-groups");
 
     /// The state of a cluster, in order of severity.
@@ -92,6 +94,7 @@ public enum ProblemKind {
                         OVERLOADED,
                         NODE_BUSY,
                         NODE_NEAR_LIMIT,
+                        CLUSTER_NEAR_LIMIT,
                         GROUP_LAGGING);
         return problem.severity() == Severity.CRITICAL
                 || of(problem).filter(warnings::contains).isEmpty();

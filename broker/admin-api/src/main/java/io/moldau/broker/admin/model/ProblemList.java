@@ -48,7 +48,7 @@ public final class ProblemList {
 
     private static final long CERTIFICATE_DAYS_MIN = 30;
     private static final double BUSY_MAX = 0.7;
-    private static final double LIMIT_USAGE_MAX = 0.8;
+    public static final double LIMIT_USAGE_MAX = 0.8;
     private static final long LAG_SECONDS_MAX = 600;
     private static final int GROUPS_MAX = 10;
     public static final long UPLOADS_BEHIND_MS_MAX = 300_000;
@@ -84,6 +84,17 @@ public final class ProblemList {
                 NODE_FENCED,
                 node,
                 "Node %s is offline: start it, or check its log and its network.".formatted(node));
+    }
+
+    public void addSharedAddress(String listener, String address, List<Integer> nodes) {
+        add(
+                ProblemKind.ADDRESS_SHARED,
+                null,
+                "Nodes %s all advertise %s://%s, so clients reach only the partitions of one of them: give each its own address in advertised.listeners."
+                        .formatted(
+                                NameLists.abbreviate(nodes.stream().map(String::valueOf).toList()),
+                                listener,
+                                address));
     }
 
     public void addOffline(TopicPartition partition) {
@@ -241,6 +252,17 @@ public final class ProblemList {
                     name
                             + " is close to its limit of open files, connections or memory for state: compare its metrics with the limits, and raise 'ulimit -n', max.connections or the heap size.");
         }
+    }
+
+    /// @param usage a sentence
+    /// @param causes sentences, each after a space
+    public void addNearLimit(String usage, String causes) {
+        add(
+                ProblemKind.CLUSTER_NEAR_LIMIT,
+                null,
+                usage
+                        + causes
+                        + " New state is rejected at the limit: delete what is unused, or raise the limit.");
     }
 
     public void addBrokerWithoutStore(int node) {

@@ -13,13 +13,18 @@ import io.moldau.broker.admin.model.ProblemList;
 import io.moldau.broker.admin.model.ReplicationRisk;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.env.Clock;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.quorum.QuorumStatus;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -58,6 +63,7 @@ public final class ProblemFinder {
         var image = call.image();
         var problems = new ProblemList();
         checkNodes(image, nodes, problems);
+        checkAddresses(image, problems);
         checkPartitions(image, problems);
         checkReplicas(image, problems);
         TieringResource.findProblems(image, nodes, problems);
@@ -124,6 +130,30 @@ public final class ProblemFinder {
                                         .formatted(id, report.auditProblem()));
                     }
                 });
+    }
+
+    /// A fenced node may have passed its address to its replacement. An empty host stands for the
+    /// node's own.
+    private static void checkAddresses(ClusterImage image, ProblemList problems) {
+        var nodesByAddress = new LinkedHashMap<Map.Entry<String, HostPort>, List<Integer>>();
+        for (var node : image.brokers()) {
+            for (var endpoint : node.endpoints()) {
+                if (!node.fenced() && !endpoint.host().isEmpty()) {
+                    var address =
+                            new HostPort(endpoint.host().toLowerCase(Locale.ROOT), endpoint.port());
+                    nodesByAddress
+                            .computeIfAbsent(
+                                    Map.entry(endpoint.listener(), address), _ -> new ArrayList<>())
+                            .add(node.id());
+                }
+            }
+        }
+        nodesByAddress.forEach((key, nodes) -> {
+            if (nodes.size() > 1) {
+                problems.addSharedAddress(
+                        key.getKey(), key.getValue().toString(), nodes.stream().sorted().toList());
+            }
+        });
     }
 
     /// An offline partition is already a problem, and cannot get more replicas.
