@@ -1,6 +1,7 @@
 package io.moldau.metadata;
 
 import com.google.protobuf.ByteString;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -75,12 +76,15 @@ public record ConsumerGroupImage(
     /// An assignment protocol that a classic member supports, with the member's metadata for it.
     public record Protocol(String name, ByteString metadata) {}
 
-    /// Returns the heap of the members' lists of topics, of which equal ones are shared.
-    public long topicNamesBytes() {
-        return members.values().stream()
-                .map(Member::topics)
-                .distinct()
-                .mapToLong(HeapSize::ofTopicNames)
+    /// Returns the heap of the members' lists of topics.
+    ///
+    /// @param areShared whether equal lists count once
+    public long topicNamesBytes(boolean areShared) {
+        var counts = new HashMap<List<String>, Integer>();
+        members.values().forEach(member -> counts.merge(member.topics(), 1, Integer::sum));
+        return counts.entrySet().stream()
+                .mapToLong(each ->
+                        HeapSize.ofTopicNames(each.getKey()) * (areShared ? 1 : each.getValue()))
                 .sum();
     }
 

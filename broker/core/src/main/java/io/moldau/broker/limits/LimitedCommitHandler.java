@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
@@ -37,28 +38,37 @@ final class LimitedCommitHandler
         if (rejection == null) {
             return handler.handle(context, request);
         }
-        var replacing = select(request, false);
+        var replacing = request.duplicate();
+        var adding = new OffsetCommitRequestData();
+        moveNewState(replacing, adding);
         if (replacing.topics().isEmpty() || admission.checkCommit(replacing) != null) {
             return CompletableFuture.completedFuture(
                     handler.errorResponse(request, rejection.error(), rejection.message()));
         }
-        var errors =
-                handler.errorResponse(
-                        select(request, true), rejection.error(), rejection.message());
+        var errors = handler.errorResponse(adding, rejection.error(), rejection.message());
         return handler.handle(context, replacing).thenApply(response -> merge(response, errors));
     }
 
-    private OffsetCommitRequestData select(OffsetCommitRequestData request, boolean isNewState) {
-        var selected = request.duplicate();
-        for (var topic : selected.topics()) {
-            topic.partitions()
-                    .removeIf(partition ->
-                            isNewState
-                                    != CommitGrowth.isNewState(
-                                            store, request.groupId(), topic, partition));
+    /// Looks at each partition once, because another commit may change the result.
+    private void moveNewState(OffsetCommitRequestData from, OffsetCommitRequestData to) {
+        for (var topic : from.topics()) {
+            var byIsNew =
+                    topic.partitions().stream()
+                            .collect(
+                                    Collectors.partitioningBy(partition ->
+                                            CommitGrowth.isNewState(
+                                                    store, from.groupId(), topic, partition)));
+            topic.setPartitions(byIsNew.get(false));
+            if (!byIsNew.get(true).isEmpty()) {
+                to.topics()
+                        .add(
+                                new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                                        .setName(topic.name())
+                                        .setTopicId(topic.topicId())
+                                        .setPartitions(byIsNew.get(true)));
+            }
         }
-        selected.topics().removeIf(topic -> topic.partitions().isEmpty());
-        return selected;
+        from.topics().removeIf(topic -> topic.partitions().isEmpty());
     }
 
     /// Lists each topic once, because some clients expect that.

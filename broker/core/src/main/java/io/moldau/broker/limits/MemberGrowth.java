@@ -1,8 +1,11 @@
 package io.moldau.broker.limits;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ConsumerGroupImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.HeapSize;
 import io.moldau.metadata.TopicNames;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -73,7 +76,6 @@ final class MemberGrowth {
         return sent > VARIATION_BYTES ? sent : 0;
     }
 
-    /// A list of topics that a member of the group already has is shared.
     static long of(
             ConsumerGroupHeartbeatRequestData heartbeat, String memberId, ClusterImage image) {
         var topics = heartbeat.subscribedTopicNames();
@@ -89,15 +91,28 @@ final class MemberGrowth {
                         : HeapSize.of(regex)
                                 - (member == null ? 0 : HeapSize.of(member.topicRegex()));
         if (topics != null) {
-            var names = TopicNames.sorted(topics);
-            if (group == null
-                    || group.members().values().stream()
-                            .noneMatch(other -> other.topics().equals(names))) {
-                added +=
-                        HeapSize.ofTopicNames(names)
-                                - (member == null ? 0 : HeapSize.ofTopicNames(member.topics()));
-            }
+            added +=
+                    ownBytes(TopicNames.sorted(topics), memberId, group, image)
+                            - (member == null
+                                    ? 0
+                                    : ownBytes(member.topics(), memberId, group, image));
         }
         return Math.max(0, added);
+    }
+
+    /// Returns 0 for a list that another member has too.
+    private static long ownBytes(
+            List<String> topics,
+            String memberId,
+            @Nullable ConsumerGroupImage group,
+            ClusterImage image) {
+        boolean isShared =
+                group != null
+                        && image.supports(FeatureLevel.SHARED_SUBSCRIPTIONS)
+                        && group.members().values().stream()
+                                .anyMatch(other ->
+                                        !other.memberId().equals(memberId)
+                                                && other.topics().equals(topics));
+        return isShared ? 0 : HeapSize.ofTopicNames(topics);
     }
 }

@@ -82,6 +82,18 @@ class FirstBatchTest {
     }
 
     @Test
+    void manyRunningProducersAllContinueInAnEmptyPartition() throws Exception {
+        nodes.clients().createTopic("many", 1);
+        for (int producer = 0; producer < 200; producer++) {
+            produce("many", producer, 5);
+        }
+
+        for (int producer = 0; producer < 200; producer++) {
+            assertThat(produce("many", producer, 5)).isEqualTo(Errors.NONE);
+        }
+    }
+
+    @Test
     void aRunningProducerContinuesInARecreatedTopic() throws Exception {
         nodes.clients().createTopic("again", 1);
         try (var producer = nodes.clients().with("batch.size", 1).producer();

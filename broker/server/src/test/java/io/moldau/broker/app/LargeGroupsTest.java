@@ -125,6 +125,27 @@ class LargeGroupsTest {
     }
 
     @Test
+    void aMemberThatLeavesASharedSubscriptionPaysForItsOwn() throws Exception {
+        try (var nodes = start("max.group.member.bytes.per.node", "800000");
+                var members = new RawMembers(nodes.clients())) {
+            for (var id : List.of("a", "b")) {
+                assertThat(
+                                members.heartbeat(
+                                                RawMembers.consumerJoin(
+                                                        "g", id, longNames("shared", 2_000)))
+                                        .errorCode())
+                        .isZero();
+            }
+
+            var response =
+                    members.heartbeat(
+                            RawMembers.consumerJoin("g", "b", longNames("unique", 2_000)));
+
+            assertThat(response.errorMessage()).contains("max.group.member.bytes.per.node");
+        }
+    }
+
+    @Test
     void aSubscriptionThatNoCommandHoldsIsRejectedWithTheCause() throws Exception {
         try (var nodes = start();
                 var members = new RawMembers(nodes.clients())) {

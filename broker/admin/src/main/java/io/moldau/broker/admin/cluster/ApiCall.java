@@ -17,9 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -41,8 +40,8 @@ public final class ApiCall implements NameFilter {
     /// Shared by all lists of the request, so that it waits for a failing plug-in only once.
     private @Nullable ClientPermissions listPermissions;
 
-    /// The source of the permit that this request holds for reading records.
-    private @Nullable Semaphore readPermits;
+    /// Waits for a throttle time.
+    private Consumer<Runnable> whileThrottled = Runnable::run;
 
     public ApiCall(Caller caller, NodeClient cluster, ClusterImage image) {
         this.caller = caller;
@@ -149,37 +148,18 @@ public final class ApiCall implements NameFilter {
             int nodeId, ApiMessage request, int version, Class<S> response) {
         var result = NodeResults.await(sendAsync(nodeId, request, version, response));
         if (result instanceof FetchResponseData fetch && fetch.throttleTimeMs() > 0) {
-            awaitThrottle(fetch.throttleTimeMs());
+            whileThrottled.accept(() ->
+                    NodeResults.await(
+                            new CompletableFuture<Boolean>()
+                                    .completeOnTimeout(
+                                            true, fetch.throttleTimeMs(), TimeUnit.MILLISECONDS)));
         }
         return result;
     }
 
-    /// Runs `read`, for which the caller has acquired one of `permits`, and releases that.
-    public <T> T withPermit(Semaphore permits, Supplier<T> read) {
-        readPermits = permits;
-        try {
-            return read.get();
-        } finally {
-            readPermits = null;
-            permits.release();
-        }
-    }
-
-    /// Other users read meanwhile. The quota bounds the records that this request holds.
-    private void awaitThrottle(int throttleMs) {
-        var permits = readPermits;
-        if (permits != null) {
-            permits.release();
-        }
-        try {
-            NodeResults.await(
-                    new CompletableFuture<Boolean>()
-                            .completeOnTimeout(true, throttleMs, TimeUnit.MILLISECONDS));
-        } finally {
-            if (permits != null) {
-                permits.acquireUninterruptibly();
-            }
-        }
+    /// Lets `runner` run the waits for throttle times from now on.
+    public void whileThrottled(Consumer<Runnable> runner) {
+        whileThrottled = runner;
     }
 
     public <S extends ApiMessage> CompletableFuture<S> sendAsync(

@@ -275,7 +275,7 @@ final class RecordRead {
                 return StopReason.BYTES;
             }
         } catch (ApiException failure) {
-            if (failure.status() == 403) {
+            if (failure.status() == 403 || failure.status() == 429) {
                 throw failure;
             }
             notice(

@@ -7,8 +7,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.LimitSettings;
 import io.moldau.broker.limits.StateCounts;
 import io.moldau.metadata.MetadataStore;
-import java.util.Comparator;
-import java.util.List;
+import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -31,6 +30,9 @@ public record LimitProblems(
             Pattern.compile("(\\b[a-fA-F]+)?[0-9].*", Pattern.DOTALL);
 
     private static final int PREFIX_CHARS_MAX = 100;
+
+    /// The user must be allowed to describe so many of the names that a message counts.
+    private static final int AUTHORIZED_NAMES = 1_000;
 
     @Override
     public void check(ApiCall call, ProblemList problems) {
@@ -58,21 +60,33 @@ public record LimitProblems(
 
     /// Returns a sentence that begins with a space, or an empty string if the user may not see it.
     private String largestShare(ApiCall call, ResourceType type) {
-        var byPrefix =
+        var counts =
                 StateCounts.names(type, store)
-                        .collect(Collectors.groupingBy(LimitProblems::prefixOf));
-        return byPrefix.entrySet().stream()
-                .max(Comparator.comparingInt(entry -> entry.getValue().size()))
-                .filter(largest -> largest.getValue().size() > 1 && !largest.getKey().isEmpty())
+                        .collect(
+                                Collectors.groupingBy(
+                                        LimitProblems::prefixOf, Collectors.counting()));
+        return counts.entrySet().stream()
+                .max(Map.Entry.comparingByValue())
                 .filter(largest ->
-                        !call.describable(type, List.of(largest.getValue().getFirst())).isEmpty())
+                        largest.getValue() > 1
+                                && !largest.getKey().isEmpty()
+                                && mayDescribe(call, type, largest.getKey()))
                 .map(largest ->
                         " %s %ss begin with '%s'."
                                 .formatted(
-                                        largest.getValue().size(),
+                                        largest.getValue(),
                                         JsonType.nameOf(type).replace('_', ' '),
                                         largest.getKey()))
                 .orElse("");
+    }
+
+    private boolean mayDescribe(ApiCall call, ResourceType type, String prefix) {
+        var names =
+                StateCounts.names(type, store)
+                        .filter(name -> name.startsWith(prefix))
+                        .limit(AUTHORIZED_NAMES)
+                        .toList();
+        return call.describable(type, names).size() == names.size();
     }
 
     private static String prefixOf(String name) {

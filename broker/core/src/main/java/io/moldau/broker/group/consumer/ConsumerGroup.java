@@ -253,6 +253,11 @@ public final class ConsumerGroup {
         return members.unsaved();
     }
 
+    /// Estimates the size of a command that has all members.
+    long savedBytes() {
+        return members.all().stream().mapToLong(member -> member.savedBytes(true)).sum();
+    }
+
     /// Returns true if there are unsaved changes and no save is in flight.
     public boolean mayBeginSave() {
         return members.mayBeginSave();

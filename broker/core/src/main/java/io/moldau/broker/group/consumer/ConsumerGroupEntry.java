@@ -11,6 +11,7 @@ import io.moldau.broker.group.common.DeferredResponses;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.HeartbeatGroupEntry;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.HeapSize;
 import io.moldau.metadata.MetadataCommand;
@@ -201,7 +202,8 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
         var saved = context.store().image().consumerGroup(id());
         return saved == null
                 ? 0
-                : saved.topicNamesBytes()
+                : saved.topicNamesBytes(
+                                context.store().image().supports(FeatureLevel.SHARED_SUBSCRIPTIONS))
                         + saved.members().values().stream()
                                 .mapToLong(member ->
                                         HeapSize.of(member.topicRegex())

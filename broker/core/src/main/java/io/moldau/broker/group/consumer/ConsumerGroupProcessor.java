@@ -2,6 +2,7 @@ package io.moldau.broker.group.consumer;
 
 import io.moldau.broker.coordinator.CoordinatorRuntime;
 import io.moldau.broker.group.classic.ClassicGroupEntry;
+import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.GroupEntry;
 import java.util.List;
@@ -112,6 +113,13 @@ public final class ConsumerGroupProcessor {
         if (response.error() != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(response); // A rejected join upgrades nothing.
+        }
+        if (group.savedBytes() > ClassicGroupSettings.LARGEST_MAX_BYTES) {
+            runtime.unloadOrSchedule(entry);
+            return CompletableFuture.completedFuture(
+                    cannotUpgrade(
+                            entry.id(),
+                            "its members are too large to be saved at once; stop them before the first one joins with the consumer protocol"));
         }
         var successor = new ConsumerGroupEntry(group, entry.coordinatorEpoch(), context, type);
         runtime.replace(entry, successor);

@@ -20,6 +20,17 @@ import org.jspecify.annotations.Nullable;
 final class FirstBatchCheck {
     private final FirstSequences rejected = new FirstSequences();
 
+    /// Notes a batch that was rejected before [#check]. A later batch is then not the producer's
+    /// oldest.
+    void onRejected(ByteBuffer records) {
+        if (!rejected.isEmpty() && records.remaining() >= BatchLayout.HEADER_BYTES) {
+            var producer = TransactionAppender.producerOf(records);
+            if (rejected.limitOf(producer) >= 0) {
+                rejected.limit(producer, TransactionAppender.sequenceOf(records), false);
+            }
+        }
+    }
+
     /// Returns null if the batch, which is not validated yet, may be passed to the log.
     AppendResult.@Nullable Rejected check(ByteBuffer records, PartitionLog log) {
         if ((log.logEndOffset() > 0 && rejected.isEmpty())
@@ -38,7 +49,8 @@ final class FirstBatchCheck {
             rejected.remove(producer);
             return null;
         }
-        if (lowest < 0 && log.logEndOffset() > 0) {
+        // A producer whose entry was dropped would be rejected each time.
+        if (lowest < 0 && (log.logEndOffset() > 0 || rejected.isFull())) {
             return null;
         }
         rejected.limit(producer, sequence, false);

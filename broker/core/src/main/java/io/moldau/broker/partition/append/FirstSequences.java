@@ -41,6 +41,10 @@ final class FirstSequences {
         return limit == null || limit.epoch() != producer.epoch() ? -1 : limit.sequence();
     }
 
+    boolean isFull() {
+        return limits != null && limits.size() >= PRODUCERS_MAX;
+    }
+
     boolean isEmpty() {
         return limits == null || limits.isEmpty();
     }

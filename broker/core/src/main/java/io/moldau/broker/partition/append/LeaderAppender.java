@@ -56,10 +56,12 @@ public final class LeaderAppender {
     /// See `Partition.append`. This node must be the leader.
     public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (options.acksAll() && replica.view().isUnderMinIsr()) {
+            firstBatches.onRejected(records);
             callback.accept(notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS));
             return;
         }
         if (logHandle.diskSpaceLevel() != DiskSpaceLevel.ENOUGH) {
+            firstBatches.onRejected(records);
             callback.accept(storageFailure(logHandle.diskFullMessage()));
             return;
         }

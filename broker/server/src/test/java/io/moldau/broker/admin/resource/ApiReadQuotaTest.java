@@ -8,13 +8,13 @@ import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.app.TestNodes;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -68,14 +68,26 @@ class ApiReadQuotaTest {
             }
             assertThat(read(guest).status()).isEqualTo(200); // Uses the quota of several minutes.
 
-            var reads =
-                    threads.invokeAll(
-                            Collections.<Callable<Integer>>nCopies(
-                                    READERS, () -> read(guest).status()));
+            var isDone = new AtomicBoolean();
+            var answered = new CountDownLatch(1);
+            for (int i = 0; i < READERS; i++) {
+                threads.execute(() -> {
+                    while (!isDone.get()) {
+                        if (read(guest).status() == 200) {
+                            answered.countDown();
+                        }
+                    }
+                });
+            }
 
-            // With two permits and a delay of 2 s each, the last readers would give up after 8 s.
-            assertThat(reads).extracting(Future::resultNow).containsOnly(200);
-            assertThat(read(root).status()).isEqualTo(200);
+            // Behind readers that hold the two permits for 2 s each, this one would give up after 8
+            // s.
+            try {
+                assertThat(answered.await(1, TimeUnit.MINUTES)).isTrue();
+                assertThat(read(root).status()).isEqualTo(200);
+            } finally {
+                isDone.set(true);
+            }
         }
     }
 }
