@@ -59,6 +59,9 @@ import java.util.zip.ZipInputStream;
 /// - `level-15` (killed) has the same records, from a transaction whose commands have roles.
 /// - `level-16` (killed) has the same records. Its metadata log has a comparison of two replicas
 ///   after a power failure, and then the removal of the second replica and its node.
+/// - `level-17` (killed) has the same records. The group `readers` has two members with a shared
+///   subscription in the snapshot. In the metadata log, a third joins and the others keep their
+///   topics.
 public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.client.ClusterClient;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
@@ -32,6 +33,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
+import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -367,7 +370,7 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"level-13", "level-14", "level-15", "level-16"})
+    @ValueSource(strings = {"level-13", "level-14", "level-15", "level-16", "level-17"})
     @Tag(Tier.FULL)
     void opensADirectoryOfALaterLevel(String name) throws Exception {
         try (var broker = BrokerProcess.start(launchOn(name))) {
@@ -383,6 +386,37 @@ class ReleasedDataIT {
         try (var broker = BrokerProcess.start(launchOn("level-15"));
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
             assertThat(stateOf("t", admin)).isEqualTo(TransactionState.COMPLETE_COMMIT);
+        }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void restoresSharedSubscriptions() throws Exception {
+        var launch =
+                launchOn("level-17")
+                        .withOverrides(
+                                "group.consumer.session.timeout.ms=600000",
+                                "group.consumer.max.session.timeout.ms=600000");
+        try (var broker = BrokerProcess.start(launch);
+                var client = new ClusterClient(TestClients.of(broker.bootstrap()).settings())) {
+            var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of("readers"));
+
+            await().pollInSameThread()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(
+                                            client.send(
+                                                            client.anyBroker(),
+                                                            request,
+                                                            1,
+                                                            ConsumerGroupDescribeResponseData.class)
+                                                    .groups()
+                                                    .getFirst()
+                                                    .members())
+                                    .hasSize(3)
+                                    .allSatisfy(member ->
+                                            assertThat(member.subscribedTopicNames())
+                                                    .containsExactly("orders", "returns")));
         }
     }
 
