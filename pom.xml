@@ -497,6 +497,8 @@
                   <moldau.differential.seed>${night.seed}</moldau.differential.seed>
                   <moldau.differential.nodes>1,3</moldau.differential.nodes>
                   <moldau.differential.operations>20000</moldau.differential.operations>
+                  <moldau.progress.seed>${night.seed}</moldau.progress.seed>
+                  <moldau.progress.cases>500</moldau.progress.cases>
                   <moldau.fuzz.minutes>10</moldau.fuzz.minutes>
                   <fuzz.seed>${night.seed}</fuzz.seed>
                   <moldau.shards.seed>${night.seed}</moldau.shards.seed>
