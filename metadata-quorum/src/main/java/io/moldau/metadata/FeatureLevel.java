@@ -127,7 +127,10 @@ public enum FeatureLevel {
     DERIVED_MIN_ISR(17),
 
     /// Commands and snapshots do not repeat the subscriptions of a consumer group's members.
-    SHARED_SUBSCRIPTIONS(17);
+    SHARED_SUBSCRIPTIONS(17),
+
+    /// A group's command that exceeds a log entry is compressed.
+    COMPRESSED_COMMANDS(17);
 
     /// The highest level that this build supports. It also supports all lower levels.
     public static final int NEWEST = 17;

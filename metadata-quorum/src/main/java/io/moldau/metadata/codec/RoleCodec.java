@@ -59,7 +59,8 @@ public final class RoleCodec {
     }
 
     /// @throws IllegalArgumentException if this version does not know the command or the role
-    public static SubmittedCommand decode(Command proto) {
+    public static SubmittedCommand decode(Command stored) {
+        var proto = CommandCompression.decompress(stored);
         return new SubmittedCommand(
                 proto.hasRole() ? decode(proto.getRole()) : Role.NONE, CommandCodec.decode(proto));
     }

@@ -6,6 +6,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.codec.CommandCodec;
+import io.moldau.metadata.codec.CommandCompression;
 import io.moldau.metadata.codec.RoleCodec;
 import io.moldau.quorum.common.QuorumUnavailableException;
 import java.util.ArrayDeque;
@@ -108,6 +109,9 @@ public final class CommandSubmitter {
                 FeatureLevel.LARGE_COMMANDS.isIn(featureLevel.getAsInt())
                         ? MAX_LARGE_COMMAND_BYTES
                         : MAX_COMMAND_BYTES;
+        if (encoded.getSerializedSize() > maxBytes) {
+            encoded = CommandCompression.compress(command, encoded, featureLevel.getAsInt());
+        }
         if (encoded.getSerializedSize() > maxBytes) {
             return CompletableFuture.completedFuture(
                     new Outcome.Rejected(

@@ -6,6 +6,7 @@ import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.MigrationPolicy;
+import io.moldau.metadata.MetadataCommand.GroupCommand;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ public record GroupCoordinatorSettings(
                         MigrationPolicy.of(
                                 config.getString(GroupSettings.CONSUMER_MIGRATION_POLICY)),
                         Assignors.of(config.getList(GroupSettings.CONSUMER_ASSIGNORS))),
-                isCompressed(config) ? ClassicGroupSettings.LARGEST_MAX_BYTES : DEFAULT_MAX_BYTES);
+                isCompressed(config) ? GroupCommand.COMPRESSIBLE_BYTES_MAX : DEFAULT_MAX_BYTES);
     }
 
     private static boolean isCompressed(BrokerConfig config) {
@@ -80,7 +81,7 @@ public record GroupCoordinatorSettings(
                 offsetsRetentionMs,
                 offsetsRetentionCheckIntervalMs,
                 consumers,
-                Math.clamp(bytes, maxBytes, ClassicGroupSettings.LARGEST_MAX_BYTES));
+                Math.max(maxBytes, Math.min(bytes, ClassicGroupSettings.LARGEST_MAX_BYTES)));
     }
 
     public boolean allowsSessionTimeout(int timeoutMs) {

@@ -159,12 +159,28 @@ class LargeGroupsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, UNKNOWN_SERVER_ERROR", "1, NONE", "gzip, NONE"})
-    void compressionOfTheOffsetsTopicAdmitsALargerClassicGroup(String codec, Errors expected)
-            throws Exception {
+    @CsvSource({"0, 630000, UNKNOWN_SERVER_ERROR", "gzip, 630000, NONE", "1, 5000000, NONE"})
+    void compressionOfTheOffsetsTopicAdmitsALargerClassicGroup(
+            String codec, int bytes, Errors expected) throws Exception {
         try (var nodes = start("offsets.topic.compression.codec", codec);
                 var members = new RawMembers(nodes.clients())) {
-            assertThat(members.joinClassic("g", "m", 630_000, 630_000).error()).isEqualTo(expected);
+            assertThat(members.joinClassic("g", "m", bytes, bytes).error()).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void aCompressedCommandIsReadAgainAfterACrash() throws Exception {
+        try (var nodes = start("offsets.topic.compression.codec", "1")) {
+            try (var members = new RawMembers(nodes.clients())) {
+                assertThat(members.joinClassic("g", "m", 5_000_000, 5_000_000).error())
+                        .isEqualTo(Errors.NONE);
+            }
+
+            nodes.kill(1);
+            nodes.start(1);
+
+            assertThat(nodes.node(1).image().group("g").members().getFirst().assignment().size())
+                    .isEqualTo(5_000_000);
         }
     }
 

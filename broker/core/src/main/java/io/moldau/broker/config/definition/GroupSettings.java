@@ -105,7 +105,7 @@ public final class GroupSettings {
             ofString(
                     "offsets.topic.compression.codec",
                     "0",
-                    "With any codec other than 0, a classic group may have 7 MiB of metadata and assignments, because Kafka limits their compressed size.");
+                    "With any codec other than 0, a classic group may have 32 MiB of metadata and assignments, because Kafka limits their compressed size.");
     public static final Setting OFFSETS_RETENTION_MINUTES =
             ofInt(
                             "offsets.retention.minutes",

@@ -1,5 +1,6 @@
 package io.moldau.broker.group.classic;
 
+import io.moldau.metadata.MetadataCommand.GroupCommand;
 import java.util.concurrent.TimeUnit;
 
 /// The broker settings that apply to classic groups and to classic protocol members.
@@ -20,7 +21,7 @@ public record ClassicGroupSettings(int initialRebalanceDelayMs, int maxSize, int
 
     /// Describes a size above [#maxBytes] and the remedy.
     public String sizeExceeded(long bytes) {
-        return "%s bytes exceed the limit of %s; max.message.bytes of __consumer_offsets raises it up to %s"
-                .formatted(bytes, maxBytes, LARGEST_MAX_BYTES);
+        return "%s bytes exceed the limit of %s; max.message.bytes of __consumer_offsets raises it up to %s, and offsets.topic.compression.codec to %s"
+                .formatted(bytes, maxBytes, LARGEST_MAX_BYTES, GroupCommand.COMPRESSIBLE_BYTES_MAX);
     }
 }

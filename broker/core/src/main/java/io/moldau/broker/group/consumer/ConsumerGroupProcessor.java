@@ -5,6 +5,8 @@ import io.moldau.broker.group.classic.ClassicGroupEntry;
 import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.GroupEntry;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand.GroupCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -114,7 +116,11 @@ public final class ConsumerGroupProcessor {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(response); // A rejected join upgrades nothing.
         }
-        if (group.savedBytes() > ClassicGroupSettings.LARGEST_MAX_BYTES) {
+        int bytesMax =
+                context.store().image().supports(FeatureLevel.COMPRESSED_COMMANDS)
+                        ? GroupCommand.COMPRESSIBLE_BYTES_MAX
+                        : ClassicGroupSettings.LARGEST_MAX_BYTES;
+        if (group.savedBytes() > bytesMax) {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(
                     cannotUpgrade(

@@ -6,6 +6,8 @@ import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand.GroupCommand;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.share.ShareGroupChange;
 import io.moldau.metadata.share.ShareGroupImage;
@@ -34,7 +36,8 @@ final class ShareGroup {
     /// The epoch of a restored member until its first heartbeat, because epochs are not saved.
     private static final int UNKNOWN_EPOCH = -1;
 
-    /// The limit on the metadata of all members, which must fit into one metadata command.
+    /// The limit on the metadata of all members, which must fit into one metadata command, while
+    /// that cannot be compressed.
     private static final int MEMBER_BYTES_MAX = 6 * 1024 * 1024;
 
     private static final class Member {
@@ -211,11 +214,15 @@ final class ShareGroup {
             ShareGroupSettings settings) {
         var topics = subscriptions.keySet();
         if (!after.equals(before)) {
-            if (memberBytes + growth(before, after) > MEMBER_BYTES_MAX) {
+            int bytesMax =
+                    image.supports(FeatureLevel.COMPRESSED_COMMANDS)
+                            ? GroupCommand.COMPRESSIBLE_BYTES_MAX
+                            : MEMBER_BYTES_MAX;
+            if (memberBytes + growth(before, after) > bytesMax) {
                 return ShareHeartbeatResult.rejected(
                         Errors.GROUP_MAX_SIZE_REACHED,
                         "The subscriptions of the group's members would exceed %s bytes: use fewer members or topics."
-                                .formatted(MEMBER_BYTES_MAX));
+                                .formatted(bytesMax));
             }
             topics = new HashSet<>(topics);
             if (before != null) {
