@@ -7,8 +7,6 @@ import io.moldau.broker.group.consumer.Assignors;
 import io.moldau.broker.group.consumer.ConsumerGroupSettings;
 import io.moldau.broker.group.consumer.MigrationPolicy;
 import io.moldau.metadata.MetadataCommand.GroupCommand;
-import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// The broker settings of the group coordinator.
@@ -60,12 +58,9 @@ public record GroupCoordinatorSettings(
                         MigrationPolicy.of(
                                 config.getString(GroupSettings.CONSUMER_MIGRATION_POLICY)),
                         Assignors.of(config.getList(GroupSettings.CONSUMER_ASSIGNORS))),
-                isCompressed(config) ? GroupCommand.COMPRESSIBLE_BYTES_MAX : DEFAULT_MAX_BYTES);
-    }
-
-    private static boolean isCompressed(BrokerConfig config) {
-        var codec = config.getString(GroupSettings.OFFSETS_TOPIC_COMPRESSION_CODEC);
-        return !Set.of("", "0", "none").contains(codec.toLowerCase(Locale.ROOT));
+                config.getInt(GroupSettings.OFFSETS_TOPIC_COMPRESSION_CODEC) != 0
+                        ? GroupCommand.COMPRESSIBLE_BYTES_MAX
+                        : DEFAULT_MAX_BYTES);
     }
 
     /// Kafka stores a group in one record of `__consumer_offsets`, so operators raise that topic's

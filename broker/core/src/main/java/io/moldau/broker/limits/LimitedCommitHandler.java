@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
@@ -34,14 +33,14 @@ final class LimitedCommitHandler
     @Override
     public CompletableFuture<OffsetCommitResponseData> handle(
             RequestContext context, OffsetCommitRequestData request) {
-        var rejection = admission.checkCommit(request);
+        var rejection = admission.check(request).join(); // Complete for a commit.
         if (rejection == null) {
             return handler.handle(context, request);
         }
         var replacing = request.duplicate();
         var adding = new OffsetCommitRequestData();
         moveNewState(replacing, adding);
-        if (replacing.topics().isEmpty() || admission.checkCommit(replacing) != null) {
+        if (replacing.topics().isEmpty() || admission.check(replacing).join() != null) {
             return CompletableFuture.completedFuture(
                     handler.errorResponse(request, rejection.error(), rejection.message()));
         }
@@ -52,20 +51,20 @@ final class LimitedCommitHandler
     /// Looks at each partition once, because another commit may change the result.
     private void moveNewState(OffsetCommitRequestData from, OffsetCommitRequestData to) {
         for (var topic : from.topics()) {
-            var byIsNew =
-                    topic.partitions().stream()
-                            .collect(
-                                    Collectors.partitioningBy(partition ->
-                                            CommitGrowth.isNewState(
-                                                    store, from.groupId(), topic, partition)));
-            topic.setPartitions(byIsNew.get(false));
-            if (!byIsNew.get(true).isEmpty()) {
-                to.topics()
-                        .add(
-                                new OffsetCommitRequestData.OffsetCommitRequestTopic()
-                                        .setName(topic.name())
-                                        .setTopicId(topic.topicId())
-                                        .setPartitions(byIsNew.get(true)));
+            var moved =
+                    new OffsetCommitRequestData.OffsetCommitRequestTopic()
+                            .setName(topic.name())
+                            .setTopicId(topic.topicId());
+            var kept = new ArrayList<OffsetCommitRequestData.OffsetCommitRequestPartition>();
+            for (var partition : topic.partitions()) {
+                (CommitGrowth.isNewState(store, from.groupId(), topic, partition)
+                                ? moved.partitions()
+                                : kept)
+                        .add(partition);
+            }
+            topic.setPartitions(kept);
+            if (!moved.partitions().isEmpty()) {
+                to.topics().add(moved);
             }
         }
         from.topics().removeIf(topic -> topic.partitions().isEmpty());

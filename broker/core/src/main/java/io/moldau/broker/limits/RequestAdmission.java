@@ -96,6 +96,7 @@ public final class RequestAdmission {
             case AlterShareGroupOffsetsRequestData alter ->
                     resultOf(groups.admitCommit(alter.groupId(), 0, () -> 0));
 
+            case OffsetCommitRequestData commit -> resultOf(checkCommit(commit));
             case TxnOffsetCommitRequestData commit -> resultOf(checkCommit(commit));
             default -> resultOf(checkCost(request));
         };
@@ -209,7 +210,7 @@ public final class RequestAdmission {
                 : null;
     }
 
-    Outcome.@Nullable Rejected checkCommit(OffsetCommitRequestData commit) {
+    private Outcome.@Nullable Rejected checkCommit(OffsetCommitRequestData commit) {
         long partitions = 0;
         long metadataChars = 0;
         for (var topic : commit.topics()) {

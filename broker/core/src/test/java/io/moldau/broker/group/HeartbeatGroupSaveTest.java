@@ -17,7 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
+import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
@@ -67,12 +69,38 @@ class HeartbeatGroupSaveTest {
     void unexpectedRejectionIsRetriedWithoutAnotherRequest(Type type) {
         var response = join(type, "anne");
 
-        store.rejectInFlight(Errors.MESSAGE_TOO_LARGE);
+        store.rejectInFlight(Errors.UNKNOWN_SERVER_ERROR);
         store.release();
 
         assertThatThrownBy(() -> resultOf(response))
                 .hasRootCauseInstanceOf(CoordinatorNotAvailableException.class);
         await().atMost(Duration.ofSeconds(30)).until(() -> store.image().hasGroup("g"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aSaveThatIsTooLargeFailsItsRequestAndIsNotRepeated(Type type) {
+        var response = join(type, "anne");
+
+        store.rejectInFlight(Errors.MESSAGE_TOO_LARGE);
+        store.release();
+
+        assertThatThrownBy(() -> resultOf(response))
+                .hasRootCauseInstanceOf(InvalidRequestException.class);
+        fixture.awaitTasks();
+        fixture.awaitTasks();
+        assertThat(store.image().hasGroup("g")).isFalse();
+        resultOf(join(type, "bert"));
+        var saved = store.image();
+        assertThat(
+                        Stream.of(
+                                        saved.consumerGroup("g"),
+                                        saved.shareGroups().group("g"),
+                                        saved.streamsGroup("g"))
+                                .toList()
+                                .toString())
+                .contains("bert")
+                .doesNotContain("=anne");
     }
 
     @ParameterizedTest

@@ -102,10 +102,10 @@ public final class GroupSettings {
                     "The maximum size of the metadata string that a client may commit with"
                             + " an offset.");
     public static final Setting OFFSETS_TOPIC_COMPRESSION_CODEC =
-            ofString(
+            ofInt(
                     "offsets.topic.compression.codec",
-                    "0",
-                    "With any codec other than 0, a classic group may have 32 MiB of metadata and assignments, because Kafka limits their compressed size.");
+                    0,
+                    "With any codec other than 0 or none, a classic group may have 32 MiB of metadata and assignments, because Kafka limits their compressed size.");
     public static final Setting OFFSETS_RETENTION_MINUTES =
             ofInt(
                             "offsets.retention.minutes",

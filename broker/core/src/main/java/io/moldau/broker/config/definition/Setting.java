@@ -1,5 +1,8 @@
 package io.moldau.broker.config.definition;
 
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Validator;
@@ -18,6 +21,12 @@ public record Setting(
         Optional<Validator> validator,
         String documentation,
         UpdateMode updateMode) {
+
+    /// The settings whose numbers may be given by name, beginning with 0.
+    private static final Map<String, List<String>> NAMED_NUMBERS =
+            Map.of(
+                    "offsets.topic.compression.codec",
+                    List.of("none", "gzip", "snappy", "lz4", "zstd"));
 
     public static Setting ofType(
             String name, ConfigDef.Type type, Object defaultValue, String documentation) {
@@ -107,9 +116,18 @@ public record Setting(
     ///
     /// @throws ConfigException if it is invalid; the message has Kafka's format
     public Object parse(String text) {
-        Object value = ConfigDef.parseType(name, text, valueType());
+        Object value = ConfigDef.parseType(name, withoutNamedNumber(text), valueType());
         validator.ifPresent(check -> check.ensureValid(name, value));
         return value;
+    }
+
+    private String withoutNamedNumber(String text) {
+        var names = NAMED_NUMBERS.get(name);
+        int number =
+                names == null || text == null
+                        ? -1
+                        : names.indexOf(text.strip().toLowerCase(Locale.ROOT));
+        return number < 0 ? text : Integer.toString(number);
     }
 
     /// Formats a value that [#parse] returned.

@@ -227,7 +227,7 @@ class ApiOperationsTest {
         api.call(ApiRoutes.RESEND, new ResendRequest("dlq.mail", 0, 0, null, null));
         api.call(ApiRoutes.RESEND, new ResendRequest("dlq.mail", 0, 1, null, null));
 
-        assertThat(read("mail", 2)).containsExactly("deleted[]", "kept[trace]");
+        assertThat(read("mail", 2)).containsExactly("deleted[trace]", "kept[trace]");
         assertThat(
                         Stream.of(0, 1, 2)
                                 .map(offset ->

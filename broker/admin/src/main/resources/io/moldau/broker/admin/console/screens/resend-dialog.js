@@ -37,7 +37,7 @@ function deadLetterSummary({ source, problem }, letter, origin) {
           subject,
           "Its record is no longer at ",
           described(origin),
-          ", so this produces the dead letter's copy of the key and value, without headers.",
+          ", so this produces the dead letter's copy of the key, value and headers that it has kept.",
         ),
     letter.redriven
       ? notice("warning", "A redrive has already handled this dead letter, so the record may arrive twice.")
@@ -91,7 +91,7 @@ export function ResendDialog({ topic, record, onProduced }) {
       title: "Resend the record",
       submit: "Resend",
       disabled: !isKnown || (Boolean(letter) && plan?.source === "unavailable"),
-      // No command sends the copy of a single dead letter without its headers.
+      // No command sends the copy of a single dead letter without the headers that the broker added.
       command: isKnown && (!letter || plan?.source === "original") ? resendCommand(from, toTopic, toPartition) : null,
       run,
     },
