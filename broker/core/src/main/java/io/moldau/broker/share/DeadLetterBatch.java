@@ -7,6 +7,7 @@ import io.moldau.metadata.share.SharePartitionKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,9 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
         /// Only a batch with one dead letter is larger. Version 0.3.0 accepts no larger one from
         /// another node.
         private static final int FILLED_BYTES_MAX = 15 * 1024 * 1024;
+
+        /// The heap of a decoded header, which may have only two bytes in its record.
+        private static final int HEADER_HEAP_BYTES = 100;
 
         private int filledBytes() {
             return Math.min(maxBytes, FILLED_BYTES_MAX);
@@ -101,21 +105,25 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
                 }
                 bytes += decode(batch, inBatch, originals);
                 if (bytes >= filledBytes()) {
-                    return batch.lastOffset() + 1;
+                    return originals.containsKey(inBatch.last())
+                                    || inBatch.stream().noneMatch(originals::containsKey)
+                            ? batch.lastOffset() + 1
+                            : Collections.max(originals.keySet()) + 1;
                 }
             }
             return source.endOffset();
         }
 
-        /// Returns the copied bytes. The records of a corrupt batch get dead letters without
-        /// content.
+        /// Returns the copied bytes, and stops early if the headers alone fill a batch. The records
+        /// of a corrupt batch get dead letters without content.
         private long decode(
                 RecordBatch batch, Set<Long> wanted, Map<Long, SimpleRecord> originals) {
             long bytes = 0;
+            long headerBytes = 0;
             try {
                 batch.ensureValid();
                 try (var iterator = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
-                    while (iterator.hasNext()) {
+                    while (headerBytes < FILLED_BYTES_MAX && iterator.hasNext()) {
                         var record = iterator.next();
                         if (wanted.contains(record.offset())) {
                             originals.put(
@@ -129,13 +137,17 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
                                                             record.headers())
                                                     : Record.EMPTY_HEADERS));
                             bytes += copiesRecords ? record.sizeInBytes() : 0;
+                            headerBytes +=
+                                    copiesRecords
+                                            ? (long) HEADER_HEAP_BYTES * record.headers().length
+                                            : 0;
                         }
                     }
                 }
             } catch (KafkaException corrupt) {
                 wanted.forEach(offset -> originals.put(offset, UNREADABLE));
             }
-            return bytes;
+            return bytes + headerBytes;
         }
 
         /// Leaves out the copy if the topic would reject the dead letter as too large.

@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Validates and processes the heartbeats of one consumer group: joins, regular heartbeats and
 /// leaves.
 final class ConsumerHeartbeatProcessor {
-    /// A command with this subscription, the member's partitions and other members still fits into
-    /// the metadata log.
-    private static final long SUBSCRIPTION_BYTES_MAX = 4 << 20;
+    /// Leaves space in an entry of the metadata log for the rest of the member.
+    private static final long SUBSCRIPTION_BYTES_MAX = 7 << 20;
 
     private final ConsumerGroupState state;
     private final ConsumerMembers members;

@@ -20,6 +20,7 @@ import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -245,6 +246,27 @@ class RedriveTest {
 
         assertThat(read("dlq.traced", 0, 0).getFirst().headers()).startsWith(trace);
         assertThat(read("traced", 0, 1).getFirst().headers()).containsExactly(trace);
+    }
+
+    @Test
+    void recordsOfOneBatchWithManyHeadersAllGetTheirCopies() throws Exception {
+        create("headers", true, Map.of());
+        var headers = Collections.<Header>nCopies(60_000, new RecordHeader("", (byte[]) null));
+        try (var producer =
+                nodes.clients()
+                        .with(Map.of("batch.size", 1_000_000, "linger.ms", 60_000))
+                        .producer()) {
+            for (int i = 0; i < 7; i++) {
+                var _ = producer.send(new ProducerRecord<>("headers", 0, "key", "" + i, headers));
+            }
+        }
+
+        rejectAll("headers", 7);
+
+        assertThat(read("dlq.headers", 0, 0))
+                .hasSize(7)
+                .allSatisfy(letter ->
+                        assertThat(letter.headers().toArray().length).isGreaterThan(60_000));
     }
 
     @Test
