@@ -157,7 +157,13 @@ class ReplicationDefaultsIT {
                     "--from", url, "--key-file", key.toString(), "--replication-factor", "2");
 
             assertDefaults(view, "restored", 3, 2);
-            assertThat(run(cluster, "topics describe orders")).contains("min.insync.replicas=1");
+            var orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+            assertThat(
+                            get(view.admin().describeConfigs(List.of(orders)).all())
+                                    .get(orders)
+                                    .get("min.insync.replicas")
+                                    .value())
+                    .isEqualTo("1");
             cluster.kill();
         }
     }

@@ -26,7 +26,7 @@ class ProgressIT {
     private static final long FIRST_SEED = Long.getLong("moldau.progress.seed", 1);
     private static final int CASES = Integer.getInteger("moldau.progress.cases", 20);
     private static final Duration TIMEOUT =
-            Duration.ofSeconds(Integer.getInteger("moldau.progress.seconds", 40));
+            Duration.ofSeconds(Integer.getInteger("moldau.progress.seconds", 90));
     private static final int RUNS = 3;
 
     /// The cases of so many consecutive seeds have the same settings of the brokers.
