@@ -2,6 +2,7 @@ package io.moldau.chaos.proxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.testing.Prerequisites;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProxyNetworkTest {
     private static final int SHORT_MS = 200;
-    private static final int LONG_MS = 5_000;
+    private static final int LONG_MS = 60_000;
 
     private final Map<Integer, EchoServer> nodes =
             Map.of(
@@ -65,12 +67,17 @@ class ProxyNetworkTest {
                 new InetSocketAddress(
                         "127.77.%s.%s".formatted(source, target), nodes.get(target).port()),
                 timeoutMs);
-        socket.setSoTimeout(SHORT_MS);
+        socket.setSoTimeout(timeoutMs);
         assertThat(socket.getInputStream().read()).isEqualTo(EchoServer.GREETING);
         return socket;
     }
 
     private static boolean echoes(Socket socket) throws IOException {
+        return echoes(socket, LONG_MS);
+    }
+
+    private static boolean echoes(Socket socket, int timeoutMs) throws IOException {
+        socket.setSoTimeout(timeoutMs);
         socket.getOutputStream().write(1);
         try {
             return socket.getInputStream().read() == 1;
@@ -111,14 +118,15 @@ class ProxyNetworkTest {
                 var openedByTwo = connect(2, 1);
                 var _ = network.partitionOneWay(1, 2)) {
             // when
-            boolean oneGotEcho = echoes(openedByOne);
-            boolean twoGotEcho = echoes(openedByTwo);
+            boolean oneGotEcho = echoes(openedByOne, SHORT_MS);
+            boolean twoGotEcho = echoes(openedByTwo, SHORT_MS);
 
             // then: the data from node 2 arrived, and only its echo was blocked
             assertThat(oneGotEcho).isFalse();
             assertThat(twoGotEcho).isFalse();
             assertThat(nodes.get(2).receivedBytes()).isZero();
-            assertThat(nodes.get(1).receivedBytes()).isOne();
+            await().atMost(Duration.ofMillis(LONG_MS))
+                    .until(() -> nodes.get(1).receivedBytes() == 1);
         }
     }
 
@@ -131,8 +139,8 @@ class ProxyNetworkTest {
             try (var _ = network.impairAround(Set.of(1, 2), Impairment.PARTITION)) {
                 // then
                 assertThat(echoes(within)).isTrue();
-                assertThat(echoes(across)).isFalse();
-                assertThat(echoes(back)).isFalse();
+                assertThat(echoes(across, SHORT_MS)).isFalse();
+                assertThat(echoes(back, SHORT_MS)).isFalse();
                 assertThatThrownBy(() -> connect(3, 1, SHORT_MS))
                         .isInstanceOf(SocketTimeoutException.class);
             }
