@@ -105,6 +105,20 @@ class RegistryAccessTest {
     }
 
     @Test
+    void theReferrersOfASchemaAreThoseThatTheUserMayDescribe() {
+        var root = anonymous.as("root");
+        root.add("base-value", "{'type':'record','name':'Base','fields':[]}", "");
+        var reference = ",'references':[{'name':'Base','subject':'base-value','version':1}]";
+        int visible = root.add("base-key", "['Base']", reference);
+        root.add("private-value", "['null','Base']", reference);
+
+        assertThat(
+                        user("owner-of-base", "base", AclOperation.READ)
+                                .send("GET /subjects/base-value/versions/1/referencedby"))
+                .isEqualTo("[%s]".formatted(visible));
+    }
+
+    @Test
     void choosingAnIdNeedsAPermissionOnTheCluster() {
         var owner = user("owner", "own", AclOperation.ALL);
         assertThat(owner.send("PUT /mode/own-value", "{'mode':'IMPORT'}")).contains("IMPORT");

@@ -6,14 +6,15 @@ import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -27,6 +28,12 @@ import org.slf4j.LoggerFactory;
 public record ListenerApi(
         ApiDispatcher dispatcher, boolean servesRemoteAnonymous, boolean hasOpenRegistry) {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerApi.class);
+    private static final List<ApiRoute<?, ?>> REGISTRY_ROUTES =
+            List.of(
+                    ApiRoutes.SUBJECTS,
+                    ApiRoutes.SUBJECT,
+                    ApiRoutes.REGISTRY_READ,
+                    ApiRoutes.REGISTRY_REQUEST);
 
     /// Blocks until the request has been handled.
     @SuppressWarnings("CatchingUnchecked") // Reported to the client.
@@ -45,27 +52,28 @@ public record ListenerApi(
     }
 
     private Download handle(Caller caller, PageRequest request) {
-        boolean isForRegistry =
-                Stream.of(ApiRoutes.SUBJECTS, ApiRoutes.REGISTRY_READ)
-                        .anyMatch(route ->
-                                request.getTarget().startsWith(ApiRoutes.PREFIX + route.path()));
-        if (!servesRemoteAnonymous
-                && !(hasOpenRegistry && isForRegistry)
-                && caller.isAnonymous()
-                && !caller.address().getAddress().isLoopbackAddress()) {
-            throw new ApiException(
-                    403,
-                    ApiError.LOCAL_ONLY,
-                    "This node has no authorizer, so it serves the admin API to no anonymous client on another machine. Use a listener with authentication. For development, as in a container, set admin.remote.insecure=true.");
-        }
         URI target;
         try {
             target = new URI(request.getTarget());
         } catch (URISyntaxException _) {
             throw ApiException.invalid("The path or the query is malformed.");
         }
+        if (!servesRemoteAnonymous
+                && caller.isAnonymous()
+                && !caller.address().getAddress().isLoopbackAddress()
+                && !(hasOpenRegistry && isForRegistry(target))) {
+            throw new ApiException(
+                    403,
+                    ApiError.LOCAL_ONLY,
+                    "This node has no authorizer, so it serves the admin API to no anonymous client on another machine. Use a listener with authentication. For development, as in a container, set admin.remote.insecure=true.");
+        }
         return dispatcher.respond(
                 caller, request.getMethod(), target, request.getBody().toByteArray());
+    }
+
+    private static boolean isForRegistry(URI target) {
+        return ApiDispatcher.find(target).values().stream()
+                .allMatch(match -> REGISTRY_ROUTES.contains(match.route()));
     }
 
     private static PageResponse response(ApiException rejection) {

@@ -176,10 +176,6 @@ record Request(
                 : value.isNull() || value.equals(BooleanNode.FALSE) || value.asText().isEmpty();
     }
 
-    String schemaText() {
-        return json(SCHEMA_FIELDS).path("schema").asText();
-    }
-
     /// @param isRegistration whether the ID and the version count
     Registrar registrar(boolean isRegistration) {
         var json = json(SCHEMA_FIELDS);

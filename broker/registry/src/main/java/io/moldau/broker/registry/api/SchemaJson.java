@@ -34,11 +34,10 @@ record SchemaJson(Request request) {
     }
 
     /// A client that has sent a descriptor caches the response under the ID, and cannot parse text.
-    Map<String, Object> ofRegistered(StoredSchema schema, SchemasImage registry) {
+    Map<String, Object> ofRegistered(StoredSchema schema, SchemasImage registry, String sent) {
         if (schema.type() != SchemaType.PROTOBUF) {
             return of(schema, registry);
         }
-        var sent = request.schemaText();
         return sent.strip().matches("[A-Za-z0-9+/]*+=*+") ? of(schema, sent) : of(schema, registry);
     }
 

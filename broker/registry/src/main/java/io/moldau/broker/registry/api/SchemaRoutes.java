@@ -47,14 +47,7 @@ final class SchemaRoutes {
         routes.add(
                 "GET /schemas/guids/{guid}/ids",
                 request ->
-                        request
-                                .reader()
-                                .byGuid(request.guid())
-                                .registry()
-                                .idsByGuid()
-                                .get(request.guid())
-                                .stream()
-                                .sorted()
+                        request.reader().idsOf(request.guid()).stream()
                                 .map(id -> new TreeMap<>(Map.of("context", ".", "id", id)))
                                 .toList());
     }

@@ -91,14 +91,18 @@ final class SubjectRoutes {
     }
 
     private static Object register(Request request) {
-        var registered = request.registrar(true).register(request.flag("force"));
+        var registrar = request.registrar(true);
+        var registered = registrar.register(request.flag("force"));
         var json = new LinkedHashMap<String, Object>();
         json.put("id", registered.schema().id());
         if (request.acceptsNewFields()) {
             json.put("version", registered.version());
             json.putAll(
                     new SchemaJson(request)
-                            .ofRegistered(registered.schema(), registered.registry()));
+                            .ofRegistered(
+                                    registered.schema(),
+                                    registered.registry(),
+                                    registrar.request().text()));
         }
         return json;
     }

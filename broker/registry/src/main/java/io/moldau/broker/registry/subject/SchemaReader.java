@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
@@ -70,11 +71,21 @@ public record SchemaReader(SchemaStore store, Access access) {
                 () -> RegistryError.SCHEMA_NOT_FOUND.with("Schema %s not found".formatted(name)));
     }
 
+    /// Returns the IDs with this GUID that the user may read.
+    public List<Integer> idsOf(UUID guid) {
+        var registry = byGuid(guid).registry();
+        return readableIds(registry, registry.idsByGuid().get(guid)).toList();
+    }
+
+    private Stream<Integer> readableIds(SchemasImage registry, Set<Integer> ids) {
+        return ids.stream()
+                .sorted()
+                .filter(id -> access.mayRead(registry.uses().get(id), registry));
+    }
+
     private Optional<Identified> readable(
             SchemasImage registry, Function<SchemasImage, Set<Integer>> ids) {
-        return ids.apply(registry).stream()
-                .sorted()
-                .filter(id -> access.mayRead(registry.uses().get(id), registry))
+        return readableIds(registry, ids.apply(registry))
                 .findFirst()
                 .map(id ->
                         new Identified(
@@ -129,7 +140,7 @@ public record SchemaReader(SchemaStore store, Access access) {
         var users =
                 registry.versionsReferringTo(
                         find(registry, subject, number, true).name(), withDeleted);
-        return users.stream()
+        return access.describable(users, SubjectVersion::subject).stream()
                 .map(use -> Objects.requireNonNull(registry.version(use)).schemaId())
                 .distinct()
                 .sorted()
