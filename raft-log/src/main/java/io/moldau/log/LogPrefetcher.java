@@ -99,7 +99,9 @@ public final class LogPrefetcher {
     private Range appendedLast = NONE;
     private long appendedLastBytes = APPENDED_RANGE_BYTES;
     private int generation;
-    private boolean isLoadingAhead;
+
+    /// The first offset of the running [#taskAhead], if there is one.
+    private long aheadOffset = Long.MAX_VALUE;
 
     LogPrefetcher(LogContext context, LoadedLog loaded, LogBounds bounds, LogCleaning cleaning) {
         this.context = context;
@@ -133,14 +135,16 @@ public final class LogPrefetcher {
             return null;
         }
         int bytes = Math.max(0, readBytes);
-        long loadBytes = Math.max(bytes, Math.min((long) bytes * reads, LOAD_BYTES_MAX));
+        // A reader that has overtaken the load ahead of it must not repeat all of that.
+        int count = offset >= aheadOffset ? 1 : reads;
+        long loadBytes = Math.max(bytes, Math.min((long) bytes * count, LOAD_BYTES_MAX));
         return new Task(index, offset, bytes, loadBytes);
     }
 
     /// Returns the task that loads what follows the last load of a reader that has advanced to
     /// `offset` within it, or null. The disk then works while the reader sends.
     public @Nullable Task taskAhead(long offset, int readBytes, int reads) {
-        if (isLoadingAhead || prefetched.isEmpty()) {
+        if (aheadOffset != Long.MAX_VALUE || prefetched.isEmpty()) {
             return null;
         }
         for (var each : prefetched) {
@@ -149,7 +153,7 @@ public final class LogPrefetcher {
                 var task = taskFor(last.toOffset(), readBytes, reads);
                 if (task != null) {
                     task.isAhead = true;
-                    isLoadingAhead = true;
+                    aheadOffset = last.toOffset();
                 }
                 return task;
             }
@@ -290,7 +294,9 @@ public final class LogPrefetcher {
 
         /// Records the loaded range. It includes the requested offset even if loading failed.
         public void complete() {
-            isLoadingAhead &= !isAhead;
+            if (isAhead) {
+                aheadOffset = Long.MAX_VALUE;
+            }
             long toOffset = Math.max(loaded.endOffset(), offset + 1);
             var range = new Range(offset, toOffset, startMs);
             var lastLoad = new Range(offset, toOffset, context.clock().monotonicMs());

@@ -102,6 +102,18 @@ class LogPrefetcherTest implements Clock {
     }
 
     @Test
+    void aReaderThatOvertakesTheLoadAheadOfItLoadsOnlyItsOwnRead() {
+        nowMs += LONG_AGO_MS;
+        prefetch(100, 4);
+        assertThat(log.prefetcher().taskAhead(110, READ_BYTES, 4)).isNotNull();
+
+        prefetch(140, 4);
+
+        assertThat(isCached(140)).isTrue();
+        assertThat(isCached(160)).isFalse();
+    }
+
+    @Test
     void theNextRangeIsLoadedOnceWhenAReaderAdvancesWithinAPrefetch() {
         assertThat(log.prefetcher().taskAhead(110, READ_BYTES, 4)).as("recent records").isNull();
         nowMs += LONG_AGO_MS;
