@@ -43,7 +43,7 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
         };
     }
 
-    private static String describe(AclBinding acl) {
+    static String describe(AclBinding acl) {
         return "%s to %s on %s%s"
                 .formatted(
                         AclOptions.displayName(acl.entry().operation()),

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreatePartitionsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -56,6 +59,9 @@ import picocli.CommandLine.Parameters;
 public final class ApplyCommand extends FormattedCommand {
     private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
 
+    private static final String WOULD_CHANGE = "would_change";
+    private static final String WOULD_REMOVE = "would_remove";
+
     private enum EntryType {
         TOPIC("the topic"),
         ACLS("the ACLs of"),
@@ -80,9 +86,16 @@ public final class ApplyCommand extends FormattedCommand {
             converter = DurationConverter.Seconds.class)
     private double waitSeconds;
 
+    @Option(
+            names = "--dry-run",
+            description =
+                    "change nothing; show what would change, and which ACLs and records would be removed")
+    private boolean dryRun;
+
     @Mixin private ClientOptions client;
 
-    /// @param result `changed`, `kept` or `failed`
+    /// @param result `changed`, `kept` or `failed`; in a dry run `would_change` or `would_remove`
+    ///   instead of `changed`
     private record Outcome(EntryType type, String name, String result, String message) {}
 
     private final Set<Outcome> outcomes = new LinkedHashSet<>();
@@ -223,7 +236,34 @@ public final class ApplyCommand extends FormattedCommand {
                 status = ExitStatus.FAILURE;
             }
         }
+        if (dryRun) {
+            printPlan();
+        }
         return status;
+    }
+
+    /// The removals come last, where a long plan ends.
+    private void printPlan() {
+        var changes = messagesOf(WOULD_CHANGE);
+        var removals = messagesOf(WOULD_REMOVE);
+        changes.forEach(this::printStatus);
+        removals.forEach(message -> printStatus(session().red(message)));
+        printNotice(
+                "Dry run: %s and %s. Nothing was changed."
+                        .formatted(
+                                Words.count(changes.size(), "change"),
+                                Words.count(removals.size(), "removal")));
+    }
+
+    private List<String> messagesOf(String result) {
+        return outcomes.stream()
+                .filter(each -> each.result().equals(result))
+                .map(each -> Table.printable(each.message()))
+                .toList();
+    }
+
+    private void plan(String result, EntryType type, String name, String message) {
+        outcomes.add(new Outcome(type, name, result, message));
     }
 
     private void applyTopic(Admin admin, NewTopic wanted) throws Exception {
@@ -232,11 +272,14 @@ public final class ApplyCommand extends FormattedCommand {
                         Lookups.topic(admin, wanted.name()),
                         UnknownTopicOrPartitionException.class);
         if (existing.isEmpty()) {
-            admin.createTopics(List.of(wanted)).all().get();
+            admin.createTopics(List.of(wanted), new CreateTopicsOptions().validateOnly(dryRun))
+                    .all()
+                    .get();
             reportChange(
                     EntryType.TOPIC,
                     wanted.name(),
-                    "Created the topic %s.".formatted(wanted.name()));
+                    "%s the topic %s."
+                            .formatted(dryRun ? "Would create" : "Created", wanted.name()));
         } else {
             resize(admin, existing.get(), wanted);
             configure(admin, wanted);
@@ -244,6 +287,15 @@ public final class ApplyCommand extends FormattedCommand {
     }
 
     private void setPassword(Admin admin, String user, String password) throws Exception {
+        if (dryRun) {
+            boolean exists = admin.describeUserScramCredentials().users().get().contains(user);
+            var message =
+                    exists
+                            ? "Would set the password of %s; whether it differs is unknown."
+                            : "Would create the user %s.";
+            reportChange(EntryType.PASSWORD, user, message.formatted(user));
+            return;
+        }
         UsersCommand.upsertCredentials(user, password, UsersCommand.ALL_MECHANISMS, admin);
         reportChange(EntryType.PASSWORD, user, "Set the password of %s.".formatted(user));
     }
@@ -252,13 +304,17 @@ public final class ApplyCommand extends FormattedCommand {
         var name = wanted.name();
         int partitions = existing.partitions().size();
         if (wanted.numPartitions() > partitions) {
-            admin.createPartitions(Map.of(name, NewPartitions.increaseTo(wanted.numPartitions())))
+            admin.createPartitions(
+                            Map.of(name, NewPartitions.increaseTo(wanted.numPartitions())),
+                            new CreatePartitionsOptions().validateOnly(dryRun))
                     .all()
                     .get();
             reportChange(
                     EntryType.TOPIC,
                     name,
-                    "Added %s to %s."
+                    (dryRun
+                                    ? "Would add %s to %s, so keys would map to other partitions."
+                                    : "Added %s to %s.")
                             .formatted(
                                     Words.count(wanted.numPartitions() - partitions, "partition"),
                                     name));
@@ -290,9 +346,21 @@ public final class ApplyCommand extends FormattedCommand {
         }
         if (!changed.isEmpty()) {
             var topic = new ConfigResource(ConfigResource.Type.TOPIC, wanted.name());
-            admin.incrementalAlterConfigs(Map.of(topic, AlterConfigOps.of(changed, List.of())))
+            admin.incrementalAlterConfigs(
+                            Map.of(topic, AlterConfigOps.of(changed, List.of())),
+                            new AlterConfigsOptions().validateOnly(dryRun))
                     .all()
                     .get();
+            if (dryRun) {
+                for (var change : SettingChange.of(wanted.name(), current, changed)) {
+                    plan(
+                            change.removesRecords() ? WOULD_REMOVE : WOULD_CHANGE,
+                            EntryType.TOPIC,
+                            wanted.name(),
+                            change.describe());
+                }
+                return;
+            }
             reportChange(
                     EntryType.TOPIC,
                     wanted.name(),
@@ -312,6 +380,12 @@ public final class ApplyCommand extends FormattedCommand {
                         .get();
         var missing = new ArrayList<>(wanted);
         missing.removeAll(existing);
+        var surplus = existing.stream().filter(acl -> !wanted.contains(acl)).toList();
+        if (dryRun) {
+            missing.forEach(acl -> planAcl(WOULD_CHANGE, "add", acl));
+            surplus.forEach(acl -> planAcl(WOULD_REMOVE, "remove", acl));
+            return;
+        }
         if (!missing.isEmpty()) {
             admin.createAcls(missing).all().get();
             reportChange(
@@ -319,13 +393,8 @@ public final class ApplyCommand extends FormattedCommand {
                     principal,
                     "Added %s for %s.".formatted(Words.count(missing.size(), "ACL"), principal));
         }
-        var surplus =
-                existing.stream()
-                        .filter(acl -> !wanted.contains(acl))
-                        .map(AclBinding::toFilter)
-                        .toList();
         if (!surplus.isEmpty()) {
-            admin.deleteAcls(surplus).all().get();
+            admin.deleteAcls(surplus.stream().map(AclBinding::toFilter).toList()).all().get();
             reportChange(
                     EntryType.ACLS,
                     principal,
@@ -333,7 +402,21 @@ public final class ApplyCommand extends FormattedCommand {
         }
     }
 
+    private void planAcl(String result, String verb, AclBinding acl) {
+        var effect = acl.entry().permissionType() == AclPermissionType.DENY ? "denies" : "allows";
+        plan(
+                result,
+                EntryType.ACLS,
+                acl.entry().principal(),
+                "Would %s the ACL that %s %s."
+                        .formatted(verb, effect, AclExplanation.describe(acl)));
+    }
+
     private void reportChange(EntryType type, String name, String message) {
+        if (dryRun) {
+            plan(WOULD_CHANGE, type, name, message);
+            return;
+        }
         outcomes.add(new Outcome(type, name, "changed", message));
         printStatus(message);
     }

@@ -9,6 +9,7 @@ import io.moldau.cli.common.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +71,58 @@ class ApplyCommandTest {
         assertThat(run("topics describe grown").text())
                 .contains("retention.ms=7", "segment.ms=60000");
         assertThat(run("topics list").text()).containsPattern("grown +3 ");
+    }
+
+    @Test
+    void dryRunNamesEachChangeEndsWithTheRemovalsAndChangesNothing() throws IOException {
+        run("topics create planned -p 1 -c retention.ms=86400000").assertSuccess();
+        run("acls allow --principal planner --operation Write --topic planned").assertSuccess();
+        var resources =
+                file(
+                        """
+                        {'topics': [{'name': 'unborn'},
+                          {'name': 'planned', 'partitions': 2, 'config': {'retention.ms': '1h', 'segment.ms': 60000}}],
+                         'users': [{'name': 'planner', 'passwordFile': 'password',
+                           'acls': [{'topic': 'planned', 'operations': ['Read']}]}]}
+                        """);
+        var state = List.of("topics list", "topics describe planned", "acls list", "users list");
+        var before = state.stream().map(line -> run(line).text()).toList();
+
+        var output = run("apply --dry-run " + resources).assertSuccess();
+
+        assertThat(output.lines())
+                .containsExactly(
+                        "Would create the topic unborn.",
+                        "Would add 1 partition to planned, so keys would map to other partitions.",
+                        "Would set segment.ms of planned to 60000 (now 604800000).",
+                        "Would add the ACL that allows Read to User:planner on topic planned.",
+                        "Would create the user planner.",
+                        "Would set retention.ms of planned to 3600000 (now 86400000), which deletes records older than 60 min.",
+                        "Would remove the ACL that allows Write to User:planner on topic planned.",
+                        "Dry run: 5 changes and 2 removals. Nothing was changed.");
+        assertThat(state.stream().map(line -> run(line).text())).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "delete, retention.bytes, 1000, would_remove",
+        "delete, retention.ms, -1, would_change",
+        "delete, cleanup.policy, compact, would_remove",
+        "compact, cleanup.policy, 'compact,delete', would_remove",
+        "compact, retention.ms, 1000, would_change",
+        "delete, cleanup.policy, never, failed"
+    })
+    void dryRunTellsWhetherASettingRemovesRecords(
+            String policy, String name, String value, String result) throws IOException {
+        var topic = "dry-" + Integer.toHexString((policy + name + value).hashCode());
+        run("topics create %s -c cleanup.policy=%s".formatted(topic, policy)).assertSuccess();
+        var resources =
+                file(
+                        "{'topics': [{'name': '%s', 'config': {'%s': '%s'}}]}"
+                                .formatted(topic, name, value));
+
+        assertThat(run("apply --dry-run --format json " + resources).text())
+                .containsPattern("\"result\": ?\"" + result);
     }
 
     @Test
