@@ -59,7 +59,7 @@ public final class BrokerConfig extends SettingValues {
     ///
     /// @throws InvalidSettingException if a file or a config provider that they need fails
     public static List<ClassifiedSetting> classify(SettingSources sources) {
-        return StaticSettings.inspect(sources).classified();
+        return StaticSettings.inspect(sources).validated();
     }
 
     /// Validates each value alone, so the sources may be a part of a node's settings.

@@ -17,6 +17,11 @@ public record ClassifiedSetting(
         return source.equals(FILE);
     }
 
+    public ClassifiedSetting invalid() {
+        return new ClassifiedSetting(
+                name, value, source, new SettingEffect(SettingEffect.Status.INVALID, ""));
+    }
+
     Optional<String> message(SettingEffect.Status status) {
         return effect.status() == status ? effect.message(name) : Optional.empty();
     }

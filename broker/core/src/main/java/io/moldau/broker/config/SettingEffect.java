@@ -15,7 +15,10 @@ public record SettingEffect(Status status, String reason) {
         /// The node starts and logs one warning.
         IGNORED,
         /// The node does not start, unless `ignored.settings` lists the name.
-        REFUSED;
+        REFUSED,
+
+        /// The node does not start with this value.
+        INVALID;
 
         @Override
         public String toString() {

@@ -66,6 +66,20 @@ record StaticSettings(
         classified.forEach(this::validate);
     }
 
+    /// Returns [#classified] with each invalid value marked.
+    List<ClassifiedSetting> validated() {
+        return classified.stream().map(this::validated).toList();
+    }
+
+    private ClassifiedSetting validated(ClassifiedSetting setting) {
+        try {
+            validate(setting);
+            return setting;
+        } catch (InvalidSettingException invalid) {
+            return setting.invalid();
+        }
+    }
+
     /// Merges and classifies the settings without validating their values.
     ///
     /// @throws InvalidSettingException if a file or a config provider that they need fails

@@ -88,6 +88,7 @@ record ConfigCheckReport(
                             "The object store cannot be used. " + unusable.getMessage() + ".");
         } catch (InvalidSettingException invalid) {
             failure = new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
+            settings.replaceAll(line -> isSubjectOf(invalid, line) ? line.invalid() : line);
         } catch (StartupException rejected) {
             failure = new CliException(rejected.reason().exitCode(), rejected.getMessage());
         }
@@ -98,6 +99,12 @@ record ConfigCheckReport(
                 objectStore,
                 nextObjectStore,
                 Optional.ofNullable(failure));
+    }
+
+    /// The message for a value that is invalid beside the other settings begins with its name.
+    private static boolean isSubjectOf(InvalidSettingException invalid, ClassifiedSetting line) {
+        return line.effect().status() == SettingEffect.Status.HONORED
+                && invalid.getMessage().split("[ =:,]", 2)[0].equals(line.name());
     }
 
     private static void markUnusableReporters(

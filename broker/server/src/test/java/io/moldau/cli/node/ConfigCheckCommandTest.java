@@ -85,6 +85,24 @@ class ConfigCheckCommandTest {
     }
 
     @Test
+    void marksEveryInvalidValue() throws IOException {
+        assertThat(check("num.partitions=abc\nlog.retention.ms=soon\nnode.id=1"))
+                .isEqualTo(ExitStatus.BAD_SETTING);
+
+        assertThat(text(out))
+                .containsPattern("num.partitions +invalid +abc")
+                .containsPattern("log.retention.ms +invalid +soon")
+                .containsPattern("node.id +honored");
+    }
+
+    @Test
+    void marksAValueThatOnlyItsUseFindsInvalid() throws IOException {
+        assertThat(check("listeners=foo")).isEqualTo(ExitStatus.BAD_SETTING);
+
+        assertThat(text(out)).containsPattern("listeners +invalid +foo");
+    }
+
+    @Test
     void namesAnInvalidNodeIdAsItIsWritten() throws IOException {
         assertThat(check("node.id=one")).isEqualTo(ExitStatus.BAD_SETTING);
 
