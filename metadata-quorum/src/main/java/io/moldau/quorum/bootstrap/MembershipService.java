@@ -271,6 +271,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                         .addKeyValue("nodeId", peer.nodeId())
                         .addKeyValue("previousDirectory", replaced.directoryId())
                         .addKeyValue("directory", peer.directoryId())
+                        .addKeyValue(
+                                "remedy",
+                                "unless its disk was replaced, find out why the node lost its data")
                         .log("node is rejoining with a new metadata directory");
                 yield now(awaitChange(members.replace(replaced, peer), "replace", peer, cluster));
             }

@@ -4,6 +4,7 @@ import io.moldau.broker.logging.compat.LegacyLogKeys;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
@@ -81,13 +82,22 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
         return EventLogger.class.getName();
     }
 
+    /// A warning needs the operator. Ratis also warns of the steps of each election and of each
+    /// retry, whose outcomes the quorum logs itself. Its files and pauses remain warnings.
+    private static boolean hasRoutineWarnings(String logger) {
+        return logger.startsWith("org.apache.ratis.")
+                && Stream.of(".raftlog.", ".storage.", "JvmPauseMonitor")
+                        .noneMatch(logger::contains);
+    }
+
     private void write(
             Level level, String message, List<KeyValuePair> keyValues, Throwable failure) {
         var text = String.valueOf(message);
+        var shown = level == Level.WARN && hasRoutineWarnings(name) ? Level.INFO : level;
         output.write(
                 new LogEvent(
                         System.currentTimeMillis(),
-                        level,
+                        shown,
                         name,
                         Thread.currentThread().getName(),
                         text,

@@ -63,6 +63,18 @@ class LoggingTest {
     }
 
     @Test
+    void onlyTheWarningsOfRatisThatNeedTheOperatorAreWarnings() {
+        limitedLogger("org.apache.ratis.server.RaftServer$Division", LogThreshold.WARN)
+                .warn("stale leader");
+        limitedLogger("org.apache.ratis.server.raftlog.segmented.LogSegment", LogThreshold.WARN)
+                .warn("corrupt file");
+
+        assertThat(lines())
+                .containsPattern("INFO .*stale leader")
+                .containsPattern("WARN .*corrupt file");
+    }
+
+    @Test
     void aLoggerAtDebugLevelIsNotLimited() {
         var logger = limitedLogger("io.grpc.Channel", LogThreshold.DEBUG);
 

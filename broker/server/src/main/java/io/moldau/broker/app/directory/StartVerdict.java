@@ -100,9 +100,12 @@ public final class StartVerdict {
         hasUnreportedLoss = true;
         UncleanShutdownDetector.forgetBootId(config.metadataDir());
         if (hasRun) {
-            LOGGER.atInfo()
+            LOGGER.atWarn()
                     .addKeyValue("directory", directory)
                     .addKeyValue("reason", reason)
+                    .addKeyValue(
+                            "remedy",
+                            "run 'moldau cluster health', which reports a possible loss of acknowledged records")
                     .log(
                             "data directory may lack records; the affected replicas do not count as in sync");
         }
