@@ -49,7 +49,20 @@ public final class BrokerOnlyPlacement {
     }
 
     private static boolean isExcluded(NodeImage node, ClusterImage image) {
-        return !node.isBroker() || CordonedLogDirs.coverNode(image, node.id());
+        return !node.isBroker()
+                || CordonedLogDirs.coverNode(image, node.id())
+                || hasYetToReport(node, image);
+    }
+
+    /// A new node reports whether it is cordoned just after its registration. Some earlier releases
+    /// never report.
+    private static boolean hasYetToReport(NodeImage node, ClusterImage image) {
+        return node.fenced()
+                && !CordonedLogDirs.areReported(image, node.id())
+                && image.nodes().values().stream()
+                        .anyMatch(other ->
+                                other.featureLevel() <= node.featureLevel()
+                                        && CordonedLogDirs.areReported(image, other.id()));
     }
 
     /// Names the cordoned nodes in a rejection, which otherwise describes them as unregistered.
@@ -164,7 +177,9 @@ public final class BrokerOnlyPlacement {
             if (isExcluded(node, image) && target.contains(node.id()) && !keepsReplica) {
                 var reason =
                         node.isBroker()
-                                ? "whose log directories are all cordoned"
+                                ? (hasYetToReport(node, image)
+                                        ? "which is starting for the first time"
+                                        : "whose log directories are all cordoned")
                                 : "which is a controller and not a broker";
                 var message = "The target names node %s, %s.".formatted(node.id(), reason);
                 var error = Errors.INVALID_REPLICA_ASSIGNMENT;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CordonedLogDirs;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
@@ -18,6 +19,7 @@ import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
@@ -61,6 +63,28 @@ class BrokerOnlyPlacementTest {
         submit(new CreatePartitions("t", 6, List.of(), 1));
 
         assertThat(replicas("t")).hasSize(12).containsOnly(1, 2);
+    }
+
+    private void reportDirectories(int node) {
+        var resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node));
+        var report =
+                MetadataCommand.ConfigChange.set(CordonedLogDirs.REPORTED_DIRECTORIES, "/data");
+        image =
+                Images.after(
+                        new MetadataCommand.AlterConfigs(resource, List.of(report), false), image);
+    }
+
+    @Test
+    void aNewNodeGetsNoReplicaBeforeItHasReportedWhetherItIsCordoned() {
+        image = Images.after(Images.fence(2, image), image);
+        reportDirectories(1);
+        var early = submit(Images.topic("t", 1, 1, 2));
+
+        reportDirectories(2);
+        submit(Images.topic("t", 1, 1, 2));
+
+        assertThat(early).isInstanceOf(Outcome.Rejected.class);
+        assertThat(replicas("t")).containsExactlyInAnyOrder(1, 2);
     }
 
     @Test
