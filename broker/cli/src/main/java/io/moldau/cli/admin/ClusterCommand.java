@@ -3,6 +3,7 @@ package io.moldau.cli.admin;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.OfflineNodes;
+import io.moldau.cli.common.QuorumWatch;
 import io.moldau.cli.text.Table;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -49,7 +50,7 @@ public final class ClusterCommand extends CommandGroup {
             description =
                     "Show the cluster id, the controller, the number of nodes, topics and"
                             + " partitions, and the nodes' version and commit.")
-    static final class Overview extends AdminCommand {
+    static final class Overview extends AdminCommand implements QuorumWatch.ShowsLeaders {
         @Override
         protected void run(Admin admin) throws Exception {
             OfflineNodes.notice(admin).ifPresent(notice -> printNotice("moldau: " + notice));
@@ -85,7 +86,7 @@ public final class ClusterCommand extends CommandGroup {
     }
 
     @Command(name = "nodes", description = "List the brokers with their advertised addresses.")
-    static final class Nodes extends AdminCommand {
+    static final class Nodes extends AdminCommand implements QuorumWatch.ShowsLeaders {
         @Override
         protected void run(Admin admin) throws Exception {
             OfflineNodes.notice(admin).ifPresent(notice -> printNotice("moldau: " + notice));

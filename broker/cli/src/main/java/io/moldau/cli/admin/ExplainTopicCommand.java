@@ -4,6 +4,7 @@ import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
+import io.moldau.cli.common.QuorumWatch;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.env.UnitFormat;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Explain when each segment of a topic will be uploaded, deleted or compacted and why, and which"
                     + " open transactions block read_committed consumers."
         })
-final class ExplainTopicCommand extends DiagnosticsCommand {
+final class ExplainTopicCommand extends DiagnosticsCommand implements QuorumWatch.ShowsLeaders {
     @Parameters(paramLabel = "TOPIC", description = "topic name")
     private String topic;
 

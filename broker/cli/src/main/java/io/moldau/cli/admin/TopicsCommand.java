@@ -10,6 +10,7 @@ import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.DurabilitySummary;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
+import io.moldau.cli.common.QuorumWatch;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.BalancerCommand;
@@ -186,7 +187,8 @@ public final class TopicsCommand extends CommandGroup {
             name = "describe",
             description =
                     "Show the partitions, leaders, replicas and setting overrides of topics, and the local and remote sizes of tiered topics.")
-    static final class DescribeTopics extends DiagnosticsCommand {
+    static final class DescribeTopics extends DiagnosticsCommand
+            implements QuorumWatch.ShowsLeaders {
         @Parameters(
                 paramLabel = "TOPIC",
                 arity = "0..*",

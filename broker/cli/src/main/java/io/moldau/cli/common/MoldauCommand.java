@@ -27,7 +27,8 @@ public abstract class MoldauCommand implements Callable<Integer> {
     public final Integer call() throws Exception {
         for (var mixin : spec.mixins().values()) {
             if (mixin.userObject() instanceof ClientOptions client) {
-                return QuorumWatch.during(session(), client, this::run);
+                return QuorumWatch.during(
+                        session(), client, this instanceof QuorumWatch.ShowsLeaders, this::run);
             }
         }
         return run();

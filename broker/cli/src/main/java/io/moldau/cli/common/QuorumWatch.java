@@ -15,13 +15,17 @@ import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.InterruptException;
 
 /// Tells the user if a command is slow because the metadata quorum has no leader. The remaining
 /// brokers then still list the dead ones as online, and clients retry in silence.
 ///
-/// The check runs once, beside the command. A command that ends within [#DELAY] sends nothing more.
+/// The check runs beside the command. One that ends within [#DELAY] sends nothing more, unless it
+/// [shows the leaders][ShowsLeaders].
 public final class QuorumWatch {
     private static final Duration DELAY = Duration.ofSeconds(3);
+
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     /// An election is not reported.
     private static final Duration CONFIRMATION_DELAY = Duration.ofSeconds(1);
@@ -34,6 +38,10 @@ public final class QuorumWatch {
     private final CliSession session;
     private final ClientOptions client;
     private boolean hasEnded;
+    private String reported = "";
+
+    /// Marks a command whose result is outdated while the quorum has no leader.
+    public interface ShowsLeaders {}
 
     private QuorumWatch(CliSession session, ClientOptions client) {
         this.session = session;
@@ -41,12 +49,20 @@ public final class QuorumWatch {
     }
 
     /// Runs a command, and returns its exit status.
-    public static int during(CliSession session, ClientOptions client, Callable<Integer> command)
+    public static int during(
+            CliSession session,
+            ClientOptions client,
+            boolean showsLeaders,
+            Callable<Integer> command)
             throws Exception {
         var watch = new QuorumWatch(session, client);
         var thread = Thread.ofPlatform().daemon().name("quorum-watch").start(watch::run);
         try {
-            return command.call();
+            int status = command.call();
+            if (showsLeaders && !watch.hasReported()) {
+                watch.check();
+            }
+            return status;
         } finally {
             watch.end();
             thread.interrupt();
@@ -57,23 +73,42 @@ public final class QuorumWatch {
         hasEnded = true;
     }
 
-    private synchronized void print(String problem) {
-        if (!hasEnded) {
+    private synchronized boolean hasReported() {
+        return !reported.isEmpty();
+    }
+
+    /// @param problem empty if there is none
+    private synchronized void report(String problem) {
+        if (!hasEnded && !problem.isEmpty() && !problem.equals(reported)) {
             session.err().println("moldau: " + problem);
         }
+        reported = problem;
     }
 
     private void run() {
         try {
-            Optional<Properties> settings;
-            do {
-                Thread.sleep(DELAY);
-                settings = client.lastProperties(); // Empty while the user enters a password.
-            } while (settings.isEmpty());
-            check(settings.get());
-        } catch (InterruptedException | ExecutionException | KafkaException _) {
-            // The command has ended, or reports its own failure.
+            Thread.sleep(DELAY);
+            while (true) {
+                Thread.sleep(check() ? INTERVAL : DELAY);
+            }
+        } catch (InterruptedException _) {
+            // The command has ended.
         }
+    }
+
+    /// Returns false while the user enters a password.
+    private boolean check() throws InterruptedException {
+        var settings = client.lastProperties();
+        try {
+            if (settings.isPresent()) {
+                check(settings.get());
+            }
+        } catch (InterruptException _) {
+            throw new InterruptedException();
+        } catch (ExecutionException | KafkaException _) {
+            // The command reports its own failure.
+        }
+        return settings.isPresent();
     }
 
     private void check(Properties settings) throws ExecutionException, InterruptedException {
@@ -83,10 +118,12 @@ public final class QuorumWatch {
         settings.put("default.api.timeout.ms", CALL_TIMEOUT_MS);
         var admin = Admin.create(settings);
         try {
-            if (findProblem(admin).isPresent()) {
+            var problem = findProblem(admin);
+            if (problem.isPresent()) {
                 Thread.sleep(CONFIRMATION_DELAY);
-                findProblem(admin).ifPresent(this::print);
+                problem = findProblem(admin);
             }
+            report(problem.orElse(""));
         } finally {
             admin.close(Duration.ZERO);
         }

@@ -26,7 +26,7 @@ public final class KafkaTool {
         }
         var client = client(args, usage.flags());
         usage.requireOneAction();
-        return QuorumWatch.during(session, client, () -> run(session, args, client));
+        return QuorumWatch.during(session, client, false, () -> run(session, args, client));
     }
 
     private static int run(CliSession session, KafkaToolArgs args, ClientOptions client)
