@@ -70,7 +70,11 @@ public final class DiskWatchdog implements AutoCloseable {
 
         this.writesProbes = writesProbes;
         for (var shard : shards) {
-            samplers.put(shard, new ShardSampler(shard, new ShardWaits(stallTimeoutMs / 4)));
+            samplers.put(
+                    shard,
+                    new ShardSampler(
+                            shard,
+                            new ShardWaits(stallTimeoutMs / 4, ShardSampler::isDirectMemoryFull)));
         }
         for (var directory : directories) {
             writeProbes.add(new DiskProbe(directory, writers, directory::touch, 0));

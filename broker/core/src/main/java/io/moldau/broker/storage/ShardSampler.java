@@ -1,6 +1,8 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.shard.Shard;
+import io.netty.util.internal.PlatformDependent;
+import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -90,5 +92,14 @@ final class ShardSampler {
         } catch (RejectedExecutionException _) {
             isProbeQueued = false; // The node is shutting down.
         }
+    }
+
+    /// Called only for an interval that was mostly garbage collection.
+    static boolean isDirectMemoryFull() {
+        long directBytesMax = PlatformDependent.estimateMaxDirectMemory();
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .anyMatch(pool ->
+                        pool.getName().equals("direct")
+                                && pool.getTotalCapacity() > 0.9 * directBytesMax);
     }
 }

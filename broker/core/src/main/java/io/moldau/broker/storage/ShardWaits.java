@@ -1,5 +1,6 @@
 package io.moldau.broker.storage;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ final class ShardWaits {
             boolean isLate, double busy, double running, double queued, double collecting) {}
 
     private final long shortWaitsMsMax;
+    private final BooleanSupplier isDirectMemoryFull;
     private long stalledMs;
     private long shortWaitsMs;
     private int diskEvidence;
@@ -35,7 +37,8 @@ final class ShardWaits {
 
     /// @param shortWaitsMsMax the highest sum of short waits, which make a disk slow but not
     ///   stalled
-    ShardWaits(long shortWaitsMsMax) {
+    ShardWaits(long shortWaitsMsMax, BooleanSupplier isDirectMemoryFull) {
+        this.isDirectMemoryFull = isDirectMemoryFull;
         this.shortWaitsMsMax = shortWaitsMsMax;
     }
 
@@ -79,12 +82,15 @@ final class ShardWaits {
                         shortWaitsMsMax);
     }
 
-    private static @Nullable OverloadCause causeOf(Interval interval, ThreadActivity found) {
+    private @Nullable OverloadCause causeOf(Interval interval, ThreadActivity found) {
         if (found == ThreadActivity.DIRECT_MEMORY) {
             return OverloadCause.DIRECT_MEMORY;
         }
         if (interval.collecting() > 0.5) {
-            return OverloadCause.GARBAGE_COLLECTION;
+            // Each failed allocation of direct memory, on any thread, forces a collection.
+            return isDirectMemoryFull.getAsBoolean()
+                    ? OverloadCause.DIRECT_MEMORY
+                    : OverloadCause.GARBAGE_COLLECTION;
         }
         if (found == ThreadActivity.WAITING) {
             return OverloadCause.OTHER_THREAD;

@@ -10,12 +10,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShardWaitsTest {
     private static final Interval HUNG = new Interval(true, 1, 0, 0, 0);
 
-    private final ShardWaits waits = new ShardWaits(625);
+    private boolean isDirectMemoryFull;
+    private final ShardWaits waits = new ShardWaits(625, () -> isDirectMemoryFull);
 
     private void add(int count, Interval interval, ThreadActivity activity) {
         for (int i = 0; i < count; i++) {
             waits.add(interval, () -> activity);
         }
+    }
+
+    @Test
+    void collectionsWhileDirectMemoryIsFullAreAShortageOfThat() {
+        isDirectMemoryFull = true;
+
+        add(50, new Interval(false, 1, 0.2, 0, 0.8), ThreadActivity.RUNNING);
+
+        assertThat(waits.overload()).isEqualTo(OverloadCause.DIRECT_MEMORY);
     }
 
     /// A sample can find a loaded thread inside a file operation that does not wait.
