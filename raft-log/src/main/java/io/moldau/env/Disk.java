@@ -88,6 +88,11 @@ public interface Disk {
 
     long totalBytes(Path path);
 
+    /// Returns the free bytes that are not usable.
+    default long reservedBytes(Path path) {
+        return 0;
+    }
+
     /// A file lock that is held until it is closed.
     interface Lock extends AutoCloseable {
         @Override

@@ -186,6 +186,11 @@ public final class PinnedDisk implements Disk {
     }
 
     @Override
+    public long reservedBytes(Path path) {
+        return query(() -> disk.reservedBytes(path));
+    }
+
+    @Override
     public long totalBytes(Path path) {
         return query(() -> disk.totalBytes(path));
     }

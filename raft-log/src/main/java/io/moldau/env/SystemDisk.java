@@ -206,6 +206,11 @@ enum SystemDisk implements Disk {
     }
 
     @Override
+    public long reservedBytes(Path path) {
+        return Math.max(0, path.toFile().getFreeSpace() - usableBytes(path));
+    }
+
+    @Override
     public long totalBytes(Path path) {
         return unchecked(() -> Files.getFileStore(path).getTotalSpace());
     }

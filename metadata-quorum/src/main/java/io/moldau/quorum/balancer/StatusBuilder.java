@@ -18,6 +18,7 @@ import io.moldau.quorum.balancer.plan.Plan;
 import io.moldau.quorum.balancer.plan.Plan.Hold;
 import io.moldau.quorum.balancer.plan.Plan.Step;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -154,10 +155,7 @@ record StatusBuilder(
                                 .orElse(0);
                 long leftMs = settings.restoreAfterMs() - Math.max(0, offlineMs);
                 yield "%s offline, so the load is not evened out.".formatted(subject(nodeIds))
-                        + (leftMs > 0
-                                ? " Replicas are restored on other nodes in %s."
-                                        .formatted(duration(leftMs))
-                                : "");
+                        + describeRestoration(nodeIds, leftMs);
             }
             case Hold.Impaired(var nodeIds) ->
                     "%s stalled or slow, so the load is not evened out."
@@ -176,6 +174,34 @@ record StatusBuilder(
                                     duration(
                                             history.changedAtMs() + settings.intervalMs() - nowMs));
         };
+    }
+
+    private String describeRestoration(List<Integer> offline, long leftMs) {
+        if (leftMs <= 0) {
+            return "";
+        }
+        var targets =
+                image.brokers().stream()
+                        .filter(node -> !node.fenced() && !image.balancer().isDraining(node.id()))
+                        .map(NodeImage::id)
+                        .toList();
+        var affected =
+                image.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .filter(partition -> !Collections.disjoint(partition.replicas(), offline))
+                        .collect(
+                                Collectors.partitioningBy(
+                                        partition -> partition.replicas().containsAll(targets),
+                                        Collectors.counting()));
+        long withoutTarget = affected.get(true);
+        return (affected.get(false) == 0
+                        ? ""
+                        : " Replicas are restored on other nodes in %s."
+                                .formatted(duration(leftMs)))
+                + (withoutTarget == 0
+                        ? ""
+                        : " %s replicas cannot be restored elsewhere, because every online broker already has their partitions."
+                                .formatted(affected.get(false) == 0 ? "The" : "Some"));
     }
 
     private static String subject(List<Integer> nodeIds) {

@@ -196,6 +196,18 @@ class BalancerCoreTest {
     }
 
     @Test
+    void promisesNoRestorationWithoutAnotherBroker() {
+        var cluster = withOrders(3, 3);
+
+        cluster.fence(2);
+        cluster.run(60_000);
+
+        assertThat(cluster.status().detail())
+                .contains("cannot be restored elsewhere")
+                .doesNotContain("are restored");
+    }
+
+    @Test
     void restoresTheReplicasOfANodeOnlyAfterTheDelay() {
         var cluster = withOrders(4, 3);
 

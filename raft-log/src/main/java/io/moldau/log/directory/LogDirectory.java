@@ -586,6 +586,12 @@ public final class LogDirectory implements AutoCloseable {
         return disk.usableBytes(root);
     }
 
+    /// Returns the used and the usable bytes. As in `df`, the blocks that the file system reserves
+    /// do not count.
+    public long capacityBytes() {
+        return disk.totalBytes(root) - disk.reservedBytes(root);
+    }
+
     public long totalBytes() {
         return disk.totalBytes(root);
     }

@@ -80,7 +80,7 @@ final class HealthCommand extends AdminCommand {
         var reader = new ProblemReader(admin, client().properties(Map.of()));
         for (; ; poller.awaitNext()) {
             var result = reader.read();
-            var worst = result.problems().stream().max(Comparator.comparing(this::healthOf));
+            var worst = result.causes().stream().max(Comparator.comparing(this::healthOf));
             health = worst.map(this::healthOf).orElse(Health.HEALTHY);
             var cause = worst.map(Problem::message).orElse("");
             if (strict && health == Health.HEALTHY && !result.omission().isEmpty()) {
@@ -116,7 +116,7 @@ final class HealthCommand extends AdminCommand {
     }
 
     private void print(ProblemReader.Result result) {
-        var table = tableOf(result.problems());
+        var table = tableOf(asJson() ? result.problems() : result.causes());
         var status = JsonType.nameOf(health);
         // Without a controller, the node would wait for one.
         var backups =
@@ -195,9 +195,7 @@ final class HealthCommand extends AdminCommand {
         all.add(
                 last + 1,
                 new Problem(kind.severity, kind.id(), message, null, null, null, partitions));
-        if (all.get(last).kind().equals(kind.id())) {
-            all.remove(last);
-        }
+        all.subList(0, last + 1).removeIf(problem -> problem.kind().equals(kind.id()));
         return all;
     }
 }

@@ -40,7 +40,12 @@ public record ProblemReader(Admin admin, Properties settings) {
     private static final long RETRY_BACKOFF_MS = 500;
 
     /// @param omission says what was not checked and why; empty if there is nothing to say
-    public record Result(List<Problem> problems, String omission) {}
+    public record Result(List<Problem> problems, String omission) {
+        /// Returns one problem for each cause.
+        public List<Problem> causes() {
+            return problems.stream().filter(problem -> !problem.isConsequence()).toList();
+        }
+    }
 
     public Result read() throws Exception {
         int controller = findController();
@@ -181,10 +186,17 @@ public record ProblemReader(Admin admin, Properties settings) {
                             configs.get(resourceOf(topic))
                                     .get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
                     problems.addUnderReplicated(
-                            name, partition.isr().size(), Integer.parseInt(minIsr.value()));
+                            name,
+                            idsOf(partition.replicas()),
+                            idsOf(partition.isr()),
+                            Integer.parseInt(minIsr.value()));
                 }
             }
         }
+    }
+
+    private static List<Integer> idsOf(List<Node> nodes) {
+        return nodes.stream().map(Node::id).toList();
     }
 
     private static ConfigResource resourceOf(TopicDescription topic) {

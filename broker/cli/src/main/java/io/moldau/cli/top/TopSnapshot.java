@@ -54,7 +54,7 @@ public final class TopSnapshot {
     /// Returns the cluster's problems, followed by the failures of the scrape.
     private static List<String> messagesOf(ClusterScrape scrape) {
         return Stream.concat(
-                        scrape.problems().problems().stream().map(Problem::message),
+                        scrape.problems().causes().stream().map(Problem::message),
                         scrape.nodes().stream().map(NodeScrape::error).filter(Objects::nonNull))
                 .map(Table::printable)
                 .toList();

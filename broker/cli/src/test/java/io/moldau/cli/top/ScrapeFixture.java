@@ -56,7 +56,8 @@ final class ScrapeFixture {
     }
 
     ScrapeFixture outOfSync(String topic) {
-        problems.addUnderReplicated(new TopicPartition(topic, 0), 2, 1);
+        problems.addUnderReplicated(
+                new TopicPartition(topic, 0), List.of(7, 8, 9), List.of(7, 8), 1);
         return this;
     }
 

@@ -139,18 +139,13 @@ public final class LocalLoad {
             }
             try {
                 long usable = logs.usableBytes();
-                // As in df, blocks that the file system reserves are not part of the capacity.
-                long reserved = Math.max(0, directory.root().toFile().getFreeSpace() - usable);
                 long free =
                         directory.diskSpaceLevel() == DiskSpaceLevel.ENOUGH
                                 ? Math.max(0, usable - directory.thresholds().low())
                                 : 0;
                 var space =
                         new SpaceRanking.Space(
-                                directory,
-                                fileSystemOf(directory),
-                                logs.totalBytes() - reserved,
-                                free);
+                                directory, fileSystemOf(directory), logs.capacityBytes(), free);
                 spaces.add(space);
                 lastSpaces.put(directory, space);
             } catch (UncheckedIOException failure) {

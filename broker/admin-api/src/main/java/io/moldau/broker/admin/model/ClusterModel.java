@@ -42,7 +42,13 @@ public final class ClusterModel {
             @Nullable Integer node,
             @Nullable String topic,
             @Nullable String group,
-            @Nullable Integer partitions) {}
+            @Nullable Integer partitions) {
+        /// Returns true if another problem of `node` causes this one and already describes it. Only
+        /// programs are shown both.
+        public boolean isConsequence() {
+            return node != null && kind.equals(ProblemKind.UNDER_REPLICATED.id());
+        }
+    }
 
     public enum NodeState {
         ACTIVE,
@@ -67,6 +73,7 @@ public final class ClusterModel {
             @Nullable Traffic traffic) {}
 
     /// @param full whether produce requests are rejected for lack of space
+    /// @param totalBytes the used and the free bytes, without those that the file system reserves
     /// @param minFreeBytes the free space below which the disk is full
     public record Disk(
             String directory,

@@ -25,11 +25,14 @@ import io.moldau.env.UnitFormat;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.balancer.BalancerStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -60,7 +63,15 @@ public final class ProblemList {
     public static final String FREE_SPACE =
             "enlarge the disk, lower the retention of topics, or add a node.";
 
+    /// The problems of a node that take its replicas out of sync.
+    private static final Set<ProblemKind> OUTAGES =
+            EnumSet.of(NODE_FENCED, ProblemKind.NODE_IMPAIRED, DISK_FAILED);
+
     private final List<Problem> problems = new ArrayList<>();
+
+    /// The index in [#problems] of each node's first outage.
+    private final Map<Integer, Integer> outages = new HashMap<>();
+
     private boolean hasController = true;
     private final Map<TopicPartition, Long> firstLostOffsets = new HashMap<>();
     private final Map<Condition, List<TopicPartition>> partitions = new LinkedHashMap<>();
@@ -68,9 +79,14 @@ public final class ProblemList {
 
     /// @param text follows "2 partitions have"
     /// @param nextStep a sentence that follows the names of the partitions; empty if `text` has it
-    private record Condition(ProblemKind kind, String text, String nextStep) {}
+    /// @param cause the node whose problem explains it
+    private record Condition(
+            ProblemKind kind, String text, String nextStep, @Nullable Integer cause) {}
 
     public void add(ProblemKind kind, @Nullable Integer node, String message) {
+        if (node != null && OUTAGES.contains(kind)) {
+            outages.putIfAbsent(node, problems.size());
+        }
         problems.add(new Problem(kind.severity, kind.id(), message, node, null, null, null));
     }
 
@@ -133,13 +149,22 @@ public final class ProblemList {
                 partition);
     }
 
-    public void addUnderReplicated(TopicPartition partition, int inSync, int minIsr) {
-        if (inSync < minIsr) {
+    /// Call this after the problems of the nodes have been added.
+    public void addUnderReplicated(
+            TopicPartition partition, List<Integer> replicas, List<Integer> isr, int minIsr) {
+        var missing = replicas.stream().filter(node -> !isr.contains(node)).toList();
+        if (isr.size() < minIsr) {
             addPartition(
                     UNDER_MIN_ISR,
                     "too few in-sync replicas for acks=all",
                     "Such writes fail: start or repair the nodes with the other replicas",
                     partition);
+        } else if (!missing.isEmpty() && outages.keySet().containsAll(missing)) {
+            int node = Collections.min(missing);
+            var condition =
+                    new Condition(
+                            UNDER_REPLICATED, "an out-of-sync replica on node " + node, "", node);
+            partitions.computeIfAbsent(condition, _ -> new ArrayList<>()).add(partition);
         } else {
             addPartition(
                     UNDER_REPLICATED,
@@ -178,7 +203,7 @@ public final class ProblemList {
     private void addPartition(
             ProblemKind kind, String text, String nextStep, TopicPartition partition) {
         partitions
-                .computeIfAbsent(new Condition(kind, text, nextStep), _ -> new ArrayList<>())
+                .computeIfAbsent(new Condition(kind, text, nextStep, null), _ -> new ArrayList<>())
                 .add(partition);
     }
 
@@ -187,7 +212,7 @@ public final class ProblemList {
         add(
                 ProblemKind.NODE_UNAVAILABLE,
                 node,
-                reason + " Check its log, its load and the network to it.");
+                reason + " If that lasts, check its log, its load and the network to it.");
     }
 
     public void checkDisk(int node, Disk disk) {
@@ -351,7 +376,7 @@ public final class ProblemList {
     private static Problem describeLag(GroupSummary group) {
         var lag = UnitFormat.duration(Math.round(group.lagSeconds()) * 1000);
         var message =
-                "Group %s is %s behind: find the slow partitions with 'moldau groups describe', and check or add consumers."
+                "Group %s is %s behind: find the cause with 'moldau groups explain'."
                         .formatted(group.id(), lag);
         return new Problem(
                 GROUP_LAGGING.severity, GROUP_LAGGING.id(), message, null, null, group.id(), null);
@@ -362,8 +387,13 @@ public final class ProblemList {
     /// @param visible selects the partitions that a message may name
     public List<Problem> build(UnaryOperator<List<TopicPartition>> visible) {
         var all = new ArrayList<>(problems);
-        partitions.forEach((condition, affected) ->
-                all.add(describe(condition, affected.size(), visible.apply(affected))));
+        partitions.forEach((condition, affected) -> {
+            all.add(describe(condition, affected, visible.apply(affected)));
+            if (condition.cause() != null) {
+                int index = outages.get(condition.cause());
+                all.set(index, withConsequence(all.get(index), affected));
+            }
+        });
         risks.entrySet().stream()
                 .map(each ->
                         describe(each.getKey(), each.getValue(), visible.apply(each.getValue())))
@@ -373,6 +403,34 @@ public final class ProblemList {
                 Comparator.comparing(Problem::severity)
                         .thenComparing(problem -> ProblemKind.of(problem).orElseThrow()));
         return all;
+    }
+
+    private static Problem withConsequence(Problem cause, List<TopicPartition> affected) {
+        var message =
+                "%s Until then, %s fewer in-sync replicas."
+                        .formatted(cause.message(), subjectOf(affected));
+        return new Problem(
+                cause.severity(),
+                cause.kind(),
+                message,
+                cause.node(),
+                cause.topic(),
+                cause.group(),
+                cause.partitions());
+    }
+
+    /// Counts internal partitions apart, because the other views omit them.
+    private static String subjectOf(List<TopicPartition> affected) {
+        long internal = affected.stream().filter(each -> Topic.isInternal(each.topic())).count();
+        long others = affected.size() - internal;
+        var counted =
+                others == 0
+                        ? internal + " internal"
+                        : others
+                                + (internal == 0
+                                        ? ""
+                                        : " ordinary and %s internal".formatted(internal));
+        return counted + (affected.size() == 1 ? " partition has" : " partitions have");
     }
 
     private static String withoutPeriod(@Nullable String sentence) {
@@ -398,7 +456,8 @@ public final class ProblemList {
                 affected.size());
     }
 
-    private Problem describe(Condition condition, int count, List<TopicPartition> visible) {
+    private Problem describe(
+            Condition condition, List<TopicPartition> affected, List<TopicPartition> visible) {
         Function<TopicPartition, String> nameOf =
                 condition.kind() == ProblemKind.RECORDS_MAY_BE_LOST
                         ? each -> each + " from offset " + firstLostOffsets.get(each)
@@ -408,7 +467,7 @@ public final class ProblemList {
                         .thenComparing(TopicPartition::topic)
                         .thenComparingInt(TopicPartition::partition);
         var names = visible.stream().sorted(order).map(nameOf).toList();
-        var subject = count == 1 ? "1 partition has " : count + " partitions have ";
+        var subject = subjectOf(affected) + " ";
         var end = names.isEmpty() ? "" : " (%s)".formatted(NameLists.abbreviate(names));
         var topics = visible.stream().map(TopicPartition::topic).distinct().toList();
         var topic = topics.size() == 1 ? topics.getFirst() : null;
@@ -417,9 +476,9 @@ public final class ProblemList {
                 kind.severity,
                 kind.id(),
                 subject + condition.text() + end + ending(condition.nextStep()),
-                null,
+                condition.cause(),
                 topic,
                 null,
-                count);
+                affected.size());
     }
 }

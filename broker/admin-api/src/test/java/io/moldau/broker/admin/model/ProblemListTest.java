@@ -17,7 +17,27 @@ class ProblemListTest {
     }
 
     private static GroupSummary group(int members, double lagSeconds) {
-        return new GroupSummary("billing", "classic", "Stable", 1, members, 1, 9L, lagSeconds);
+        return new GroupSummary(
+                "billing", "classic", "Stable", 1, members, 1, 9L, lagSeconds, null);
+    }
+
+    @Test
+    void anOfflineNodeIsOneProblemWithTheReplicasThatItTakesOutOfSync() {
+        var problems = new ProblemList();
+        problems.addFenced(2);
+        for (var topic : List.of("orders", "payments", "__consumer_offsets")) {
+            problems.addUnderReplicated(
+                    new TopicPartition(topic, 0), List.of(1, 2, 3), List.of(1, 3), 2);
+        }
+        problems.addUnderReplicated(
+                new TopicPartition("slow", 0), List.of(1, 3, 4), List.of(1, 3), 2);
+
+        assertThat(problems.build(all -> all))
+                .filteredOn(problem -> !problem.isConsequence())
+                .extracting(Problem::message)
+                .containsExactly(
+                        "Node 2 is offline: start it, or check its log and its network. Until then, 2 ordinary and 1 internal partitions have fewer in-sync replicas.",
+                        "1 partition has an out-of-sync replica (slow-0). If it does not catch up, find its node with 'moldau topics describe'.");
     }
 
     @Test
@@ -40,9 +60,12 @@ class ProblemListTest {
         problems.checkDisk(1, disk(true, false, 2_048));
         problems.checkDisk(2, disk(true, true, 0));
         problems.checkDisk(3, disk(false, false, 0));
-        problems.addUnderReplicated(new TopicPartition("orders", 10), 2, 2);
-        problems.addUnderReplicated(new TopicPartition("orders", 2), 2, 2);
-        problems.addUnderReplicated(new TopicPartition("orders", 0), 1, 2);
+        problems.addUnderReplicated(
+                new TopicPartition("orders", 10), List.of(4, 5, 6), List.of(4, 5), 2);
+        problems.addUnderReplicated(
+                new TopicPartition("orders", 2), List.of(4, 5, 6), List.of(4, 5), 2);
+        problems.addUnderReplicated(
+                new TopicPartition("orders", 0), List.of(4, 5, 6), List.of(4), 2);
 
         assertThat(problems.build(all -> all))
                 .extracting(Problem::message)
@@ -56,7 +79,7 @@ class ProblemListTest {
                         "A certificate of node 1 expires in 1 day: find it with 'moldau cluster info', and renew it.",
                         "Node 1 is busy, with little idle time: find the heaviest clients with 'moldau top', or add CPUs or nodes.",
                         "Node 1 is close to its limit of open files, connections or memory for state: compare its metrics with the limits, and raise 'ulimit -n', max.connections or the heap size.",
-                        "Group billing is 20 min behind: find the slow partitions with 'moldau groups describe', and check or add consumers.");
+                        "Group billing is 20 min behind: find the cause with 'moldau groups explain'.");
     }
 
     @Test

@@ -170,7 +170,7 @@ public final class NodeClient {
                     try {
                         return method.apply(stub).getBody().toByteArray();
                     } catch (StatusRuntimeException failure) {
-                        throw unavailable(nodeId, describe(failure.getStatus()));
+                        throw unavailable(nodeId, describe(nodeId, failure.getStatus()));
                     }
                 },
                 Futures.BACKGROUND_EXECUTOR);
@@ -196,10 +196,13 @@ public final class NodeClient {
                 .orElseThrow(() -> unavailable(nodeId, "is unreachable"));
     }
 
-    private static String describe(Status status) {
+    private String describe(int nodeId, Status status) {
+        var node = image().node(nodeId);
+        boolean isOlder = node == null || node.featureLevel() < FeatureLevel.NEWEST;
         return switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> "did not respond in time";
-            case UNIMPLEMENTED -> "is starting, or runs a version without this request";
+            case UNIMPLEMENTED ->
+                    isOlder ? "is starting, or runs a version without this request" : "is starting";
             case RESOURCE_EXHAUSTED -> "has a response that is too large to send to another node";
             case UNKNOWN -> "failed to handle the request; see its log";
             default -> "is unreachable";

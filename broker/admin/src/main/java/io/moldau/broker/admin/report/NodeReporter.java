@@ -124,7 +124,7 @@ public final class NodeReporter {
     private static @Nullable Long totalBytes(DataDir directory) {
         var logs = directory.logs();
         try {
-            return logs == null || !directory.isResponsive() ? null : logs.totalBytes();
+            return logs == null || !directory.isResponsive() ? null : logs.capacityBytes();
         } catch (UncheckedIOException _) {
             return null;
         }

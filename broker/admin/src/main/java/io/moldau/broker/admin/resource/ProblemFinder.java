@@ -197,7 +197,8 @@ public final class ProblemFinder {
                 } else if (partition.isUnderReplicated()) {
                     problems.addUnderReplicated(
                             new TopicPartition(topic.name(), index),
-                            partition.isr().size(),
+                            partition.replicas(),
+                            partition.isr(),
                             PartitionRules.of(topic.name(), image).minIsr(partition));
                 }
             }

@@ -33,7 +33,8 @@ function health(problems) {
   }
   return ul(
     { class: "problems", "aria-label": "Problems" },
-    problems.map(({ severity, message, topic, group }) =>
+    // The problem of a node describes the replicas that it takes out of sync.
+    problems.filter(({ kind, node }) => kind !== "under_replicated" || node === null).map(({ severity, message, topic, group }) =>
       li(
         null,
         notice(

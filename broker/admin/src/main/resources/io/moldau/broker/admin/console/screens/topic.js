@@ -37,8 +37,8 @@ function replicas(partition) {
     partition.replicas.map((id) => {
       const move = (partition.adding.includes(id) && " adding") || (partition.removing.includes(id) && " removing");
       return partition.isr.includes(id)
-        ? badge([id, move], "ok")
-        : badge([id, move || " out of sync"], move ? "info" : "warning");
+        ? badge([move && "Node ", id, move], "ok")
+        : badge(["Node ", id, move || " out of sync"], move ? "info" : "warning");
     }),
   );
 }

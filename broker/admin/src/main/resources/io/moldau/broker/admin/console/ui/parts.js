@@ -150,7 +150,7 @@ export function unavailableNotice(nodes) {
     nodes.length > 0 &&
     notice(
       "warning",
-      nodes.map(({ node, reason }) => p(null, `The data of node ${node} is missing: `, escaped(reason))),
+      nodes.map(({ reason }) => p(null, escaped(reason), " This view lacks the figures that it reports.")),
     )
   );
 }
