@@ -177,6 +177,10 @@ declare namespace Api {
       request: { group: string; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: GroupOffsetPage;
     };
+    "GET /groups/{group}/lag": {
+      request: { group: string; };
+      response: LagExplanation;
+    };
     "GET /groups/{group}/rebalances": {
       request: { group: string; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: RebalancePage;
@@ -452,6 +456,7 @@ declare namespace Api {
     lagSeconds: number | null;
     committedAtMs: number | null;
     share: ShareProgress | null;
+    progress: string | null;
   }
   interface GroupOffsetPage {
     items: Array<GroupOffset>;
@@ -467,11 +472,34 @@ declare namespace Api {
     topics: number;
     lagRecords: string | null;
     lagSeconds: number | null;
+    progress: string | null;
   }
   interface GroupSummaryPage {
     items: Array<GroupSummary>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
+  }
+  interface LagExplanation {
+    group: string;
+    nowMs: number;
+    findings: Array<LagFinding>;
+    partitions: Array<PartitionLag>;
+    partitionCount: number;
+    samples: Array<LagSample>;
+    unavailableNodes: Array<UnavailableNode>;
+  }
+  interface LagFinding {
+    cause: string;
+    problem: boolean;
+    title: string;
+    partitions: number;
+    message: string;
+    advice: string;
+  }
+  interface LagSample {
+    atMs: number;
+    records: number;
+    complete: boolean;
   }
   interface LinkCheck {
     subject: string;
@@ -579,6 +607,19 @@ declare namespace Api {
     nodes: Array<NodeSummary>;
     unavailableNodes: Array<UnavailableNode>;
     lastBackupMs: number | null;
+  }
+  interface PartitionLag {
+    topic: string;
+    partition: number;
+    offset: string | null;
+    lagRecords: string | null;
+    lagSeconds: number | null;
+    writtenPerSecond: number | null;
+    readPerSecond: number | null;
+    member: string | null;
+    clientId: string | null;
+    host: string | null;
+    cause: string | null;
   }
   interface PartitionOffset {
     topic: string;

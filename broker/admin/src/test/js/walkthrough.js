@@ -367,7 +367,9 @@ step("groups of each type are described", async () => {
   await shows("To redeliver");
   await inspect("share-group");
   await open("groups/billing");
-  await row("orders").waitFor();
+  await row("billing-1").waitFor();
+  await shows("Lag over time");
+  await page.getByRole("list", { name: "Verdict" }).waitFor();
   await inspect("group");
   await follow("Members");
   await row("billing-1").waitFor();
@@ -539,7 +541,7 @@ step("a killed node is reported, and the other nodes keep serving", async () => 
   await shows("lack the traffic of node");
   await inspect("overview-degraded");
   await open("topics/orders");
-  await shows("3 out of sync");
+  await shows("Node 3 out of sync");
   await inspect("topic-degraded");
   await follow("Records");
   await listsRecords(50);

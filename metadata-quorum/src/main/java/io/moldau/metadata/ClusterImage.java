@@ -65,7 +65,8 @@ public final class ClusterImage {
             BalancerImage balancer,
             PMap<QuotaEntity, PMap<QuotaKey, Double>> quotas,
             ImportImage kafkaImport,
-            SchemasImage schemas) {
+            SchemasImage schemas,
+            RebalanceLog rebalances) {
         static final Parts EMPTY =
                 new Parts(
                         "",
@@ -94,7 +95,8 @@ public final class ClusterImage {
                         BalancerImage.EMPTY,
                         HashTreePMap.empty(),
                         ImportImage.NONE,
-                        SchemasImage.EMPTY);
+                        SchemasImage.EMPTY,
+                        RebalanceLog.EMPTY);
     }
 
     private final Parts parts;
@@ -173,7 +175,8 @@ public final class ClusterImage {
                         none.balancer,
                         none.quotas,
                         none.kafkaImport,
-                        none.schemas);
+                        none.schemas,
+                        none.rebalances);
         return new ClusterImage(
                 kept, ImageIndexes.EMPTY, DeletedTopics.EMPTY, appliedIndex, controllerId);
     }
@@ -454,6 +457,10 @@ public final class ClusterImage {
 
     public SchemasImage schemas() {
         return parts.schemas;
+    }
+
+    public RebalanceLog rebalances() {
+        return parts.rebalances;
     }
 
     public Acls acls() {

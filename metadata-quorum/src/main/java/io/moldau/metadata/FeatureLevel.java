@@ -133,10 +133,13 @@ public enum FeatureLevel {
     COMPRESSED_COMMANDS(17),
 
     /// The schema registry.
-    SCHEMA_REGISTRY(18);
+    SCHEMA_REGISTRY(18),
+
+    /// [RebalanceLog], and the command that adds to it.
+    REBALANCE_LOG(19);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 18;
+    public static final int NEWEST = 19;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

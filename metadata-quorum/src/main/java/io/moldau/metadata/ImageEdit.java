@@ -11,6 +11,7 @@ import io.moldau.metadata.streams.StreamsGroupImage;
 import io.moldau.metadata.tier.TieredLogs;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
@@ -46,6 +47,7 @@ public final class ImageEdit {
     private ImportImage kafkaImport;
     private Links links;
     private SchemasImage schemas;
+    private RebalanceLog rebalances;
     private TieredLogs tieredLogs;
     private Backups backups;
     private BalancerImage balancer;
@@ -79,6 +81,7 @@ public final class ImageEdit {
         kafkaImport = parts.kafkaImport();
         links = parts.links();
         schemas = parts.schemas();
+        rebalances = parts.rebalances();
         tieredLogs = parts.tieredLogs();
         backups = parts.backups();
         balancer = parts.balancer();
@@ -353,6 +356,11 @@ public final class ImageEdit {
         return schemas;
     }
 
+    public ImageEdit rebalances(UnaryOperator<RebalanceLog> change) {
+        rebalances = change.apply(rebalances);
+        return this;
+    }
+
     public ClusterImage build() {
         var parts =
                 new ClusterImage.Parts(
@@ -382,7 +390,8 @@ public final class ImageEdit {
                         balancer,
                         quotas,
                         kafkaImport,
-                        schemas);
+                        schemas,
+                        rebalances);
         return new ClusterImage(
                 parts, indexes, localDeletions, base.appliedIndex(), base.controllerId());
     }

@@ -9,6 +9,7 @@ import io.moldau.metadata.share.ShareStartOffset;
 import io.moldau.metadata.streams.StreamsGroupChange;
 import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.metadata.StoredRebalance;
 import io.moldau.proto.registry.RegistryChange;
 import io.moldau.proto.tiering.TieringChange;
 import java.util.ArrayList;
@@ -635,6 +636,15 @@ public sealed interface MetadataCommand {
     /// topics. Loading them again changes nothing.
     record LoadRestoredMetadata(long restoreId, List<ImportEntry> entries)
             implements MetadataCommand {}
+
+    /// Adds to the [RebalanceLog]. Requires [FeatureLevel#REBALANCE_LOG].
+    record RecordRebalance(String group, int coordinatorEpoch, StoredRebalance rebalance)
+            implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group, coordinatorEpoch);
+        }
+    }
 
     /// Changes the schema registry; see `registry.proto`.
     record ChangeRegistry(RegistryChange change) implements MetadataCommand {

@@ -202,6 +202,7 @@ public final class OffsetTable implements CommittedOffsets {
                     MetadataCommand.ChangeTiering _,
                     MetadataCommand.ChangeBackups _,
                     MetadataCommand.ChangeRegistry _,
+                    MetadataCommand.RecordRebalance _,
                     MetadataCommand.ChangeBalancer _,
                     MetadataCommand.SecurityCommand _ -> {}
         }

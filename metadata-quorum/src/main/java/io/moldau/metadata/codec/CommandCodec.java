@@ -59,6 +59,7 @@ import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.metadata.streams.command.StreamsGroupCodec;
 import io.moldau.proto.metadata.Command;
 import io.moldau.proto.metadata.ConfigChange.Op;
+import io.moldau.proto.metadata.RecordRebalance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -174,6 +175,12 @@ public final class CommandCodec {
             case DeleteAcl(var acl) -> proto.setDeleteAcl(AclCodec.encode(acl));
             case ChangeLink(var change) -> proto.setChangeLink(change);
             case MetadataCommand.ChangeTiering(var change) -> proto.setChangeTiering(change);
+            case MetadataCommand.RecordRebalance(var group, var coordinatorEpoch, var rebalance) ->
+                    proto.setRecordRebalance(
+                            RecordRebalance.newBuilder()
+                                    .setGroup(group)
+                                    .setCoordinatorEpoch(coordinatorEpoch)
+                                    .setRebalance(rebalance));
             case MetadataCommand.ChangeRegistry(var change) -> proto.setChangeRegistry(change);
             case MetadataCommand.ChangeBackups(var change) -> proto.setChangeBackups(change);
             case MetadataCommand.LoadRestoredMetadata load ->
@@ -265,6 +272,11 @@ public final class CommandCodec {
             case CREATE_ACL -> new CreateAcl(AclCodec.decode(proto.getCreateAcl()));
             case DELETE_ACL -> new DeleteAcl(AclCodec.decode(proto.getDeleteAcl()));
             case CHANGE_TIERING -> new MetadataCommand.ChangeTiering(proto.getChangeTiering());
+            case RECORD_REBALANCE ->
+                    new MetadataCommand.RecordRebalance(
+                            proto.getRecordRebalance().getGroup(),
+                            proto.getRecordRebalance().getCoordinatorEpoch(),
+                            proto.getRecordRebalance().getRebalance());
             case CHANGE_REGISTRY -> new MetadataCommand.ChangeRegistry(proto.getChangeRegistry());
             case CHANGE_BACKUPS -> new MetadataCommand.ChangeBackups(proto.getChangeBackups());
             case LOAD_RESTORED_METADATA -> ImportCodec.decode(proto.getLoadRestoredMetadata());

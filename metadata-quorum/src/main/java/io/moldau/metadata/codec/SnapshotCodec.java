@@ -28,6 +28,7 @@ import io.moldau.metadata.streams.command.StreamsGroupCodec;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.metadata.DeletedTopicIds;
 import io.moldau.proto.metadata.GroupOffsets;
+import io.moldau.proto.metadata.GroupRebalances;
 import io.moldau.proto.metadata.Node;
 import io.moldau.proto.metadata.OffsetHistory;
 import io.moldau.proto.metadata.SnapshotEnd;
@@ -50,8 +51,8 @@ import org.apache.kafka.common.config.ConfigResource;
 /// ```
 /// header | nodes | topics | trash | configs | groups | offsets by group and topic | transactions
 ///     | users | delegation tokens | ACLs | quotas | links | consumer groups | share groups
-///     | streams groups | balancer | tiered storage | backups | schemas | deleted topics
-///     | offset history | end
+///     | streams groups | balancer | tiered storage | backups | schemas | rebalances
+///     | deleted topics | offset history | end
 /// ```
 ///
 /// Records are sorted by key, so that equal states are encoded as equal bytes. The deleted topics
@@ -173,6 +174,13 @@ public final class SnapshotCodec {
         writeTieredLogs(image.tieredLogs());
         writeBackups(image.backups());
         writeSchemas(image.schemas());
+        for (var group : new TreeMap<>(image.rebalances().byGroup()).entrySet()) {
+            var rebalances =
+                    GroupRebalances.newBuilder()
+                            .setGroup(group.getKey())
+                            .addAllRebalances(group.getValue());
+            write(SnapshotRecord.newBuilder().setRebalances(rebalances));
+        }
         writeDeletedTopics(image.parts().deletedTopics());
         for (var group : offsets.history().entrySet()) {
             var history = OffsetHistory.newBuilder().setGroup(group.getKey());

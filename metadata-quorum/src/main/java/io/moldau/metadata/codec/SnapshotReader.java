@@ -130,6 +130,10 @@ final class SnapshotReader {
             }
             case SCHEMA -> edit.schemas(edit.schemas().with(StoredSchema.of(record.getSchema())));
             case SUBJECT -> edit.schemas(edit.schemas().with(SubjectImage.of(record.getSubject())));
+            case REBALANCES -> {
+                var stored = record.getRebalances();
+                edit.rebalances(log -> log.with(stored.getGroup(), stored.getRebalancesList()));
+            }
             case LINKS -> edit.links(Links.of(record.getLinks()));
             case CONSUMER_GROUP -> edit.put(ConsumerGroupCodec.decode(record.getConsumerGroup()));
             case SHARE_GROUP ->

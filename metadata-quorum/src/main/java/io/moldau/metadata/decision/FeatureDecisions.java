@@ -138,6 +138,10 @@ public final class FeatureDecisions {
                 && !image.supports(FeatureLevel.SCHEMA_REGISTRY)) {
             return levelTooLow("The schema registry requires");
         }
+        if (command instanceof MetadataCommand.RecordRebalance
+                && !image.supports(FeatureLevel.REBALANCE_LOG)) {
+            return levelTooLow("Storing rebalances requires");
+        }
         if (command instanceof ChangeLink && !image.supports(FeatureLevel.CLUSTER_LINKS)) {
             return levelTooLow("Cluster links require");
         }

@@ -8,6 +8,7 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.RecordRebalance;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.OffsetBlock;
 import io.moldau.metadata.Outcome;
@@ -70,9 +71,19 @@ public final class GroupDecisions {
     public static Decision delete(DeleteGroup command, ClusterImage image) {
         var after = PendingOffsets.afterGroupDeletion(command.group(), image);
         return done(
-                image.hasGroup(command.group())
-                        ? new ImageEdit(after).removeGroup(command.group()).build()
+                image.hasGroup(command.group()) || !image.rebalances().of(command.group()).isEmpty()
+                        ? new ImageEdit(after)
+                                .removeGroup(command.group())
+                                .rebalances(log -> log.with(command.group(), List.of()))
+                                .build()
                         : after);
+    }
+
+    public static Decision record(RecordRebalance command, ClusterImage image) {
+        return done(
+                new ImageEdit(image)
+                        .rebalances(log -> log.plus(command.group(), command.rebalance()))
+                        .build());
     }
 
     /// Checks a command that may create the group.

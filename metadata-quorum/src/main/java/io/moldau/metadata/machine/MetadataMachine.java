@@ -112,6 +112,7 @@ public final class MetadataMachine {
             case CommitBlock(var block) -> GroupDecisions.commit(block, image);
             case DeleteOffsets delete -> GroupDecisions.delete(delete, image);
             case SaveGroup save -> GroupDecisions.save(save, image);
+            case MetadataCommand.RecordRebalance record -> GroupDecisions.record(record, image);
             case DeleteGroup delete -> GroupDecisions.delete(delete, image);
             case ChangeConsumerGroup change -> GroupDecisions.change(change, image);
             case ChangeStreamsGroup change -> StreamsGroupDecisions.decide(change, image);

@@ -19,8 +19,8 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.admin.route.Permission;
+import io.moldau.broker.group.StoredRebalances;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
-import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.net.ConnectedClient;
 import io.moldau.broker.partition.PartitionReport;
 import io.moldau.broker.text.ControlCharacters;
@@ -157,12 +157,13 @@ public final class DiagnosticPages {
         return new OffsetExpiry(upcoming.groupId(), upcoming.offsets(), upcoming.expiresInMs());
     }
 
-    public static Route rebalances(int nodeId, Function<String, List<RebalanceEvent>> byGroup) {
+    public static Route rebalances(
+            int nodeId, Function<String, List<StoredRebalances.Entry>> byGroup) {
         Renderer renderer =
                 request -> {
                     var visible =
                             byGroup.apply(request.parameter("group")).stream()
-                                    .map(event -> GroupReporter.rebalance(nodeId, event))
+                                    .map(GroupReporter::rebalance)
                                     .map(new GroupFilter(request.names())::rebalance)
                                     .toList();
                     return PageFormats.rebalances(request.usesAlias()).write(nodeId, visible);
@@ -203,7 +204,7 @@ public final class DiagnosticPages {
                     var filter = new GroupFilter(request.names());
                     var all =
                             byGroup.apply(group).stream()
-                                    .map(GroupReporter::shareOffset)
+                                    .map(status -> GroupReporter.shareOffset(status, null))
                                     .map(offset -> filter.offset(group, offset, null))
                                     .sorted(
                                             Comparator.comparing(GroupOffset::topic)

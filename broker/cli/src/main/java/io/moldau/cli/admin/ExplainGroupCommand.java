@@ -1,7 +1,10 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.admin.json.JsonType;
+import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
+import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
@@ -25,10 +28,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Explain a group's rebalances: which members joined or left and why, how long"
+            "Explain why a group lags, with its lag over time and the member of each partition.",
+            "Then lists its rebalances: which members joined or left and why, how long"
                     + " consumption paused, which partitions moved, and which setting to change.",
             "For a share group, also shows the record and the member that hold each partition back.",
-            "The group's coordinator keeps the last 100 rebalances."
+            "The cluster keeps the last 100 rebalances. The JSON output has the lag only with --lag."
         })
 final class ExplainGroupCommand extends DiagnosticsCommand {
     private static final DateTimeFormatter TIME_FORMAT =
@@ -46,12 +50,29 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
             description = "print new rebalances until Ctrl-C; with JSON, one object per line")
     private boolean follow;
 
+    @Option(names = "--lag", description = "print only the lag and its causes")
+    private boolean onlyLag;
+
     /// What the group assigns to its members.
     private String movedUnit = "partition";
 
     @Override
     protected void run(Admin admin) throws Exception {
+        if (onlyLag && follow) {
+            throw CliException.usage("--follow prints only rebalances; use it without --lag.");
+        }
         var node = coordinator(admin);
+        if (onlyLag) {
+            printLag(diagnostics(admin).lag(group));
+            return;
+        }
+        if (!follow && !asJson()) {
+            try {
+                printLag(diagnostics(admin).lag(group));
+            } catch (CliException unavailable) {
+                printNotice("moldau: The lag is not explained. " + unavailable.getMessage());
+            }
+        }
         var rebalances = diagnostics(admin).rebalances(group, node);
         var share =
                 follow
@@ -66,6 +87,19 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
             printJson(rebalances.stream().map(ExplainGroupCommand::asObject).toList());
         } else {
             printRebalances(rebalances, node);
+        }
+    }
+
+    private void printLag(LagExplanation lag) {
+        lag.unavailableNodes()
+                .forEach(each ->
+                        printNotice(
+                                "moldau: %s Its part of the earlier lag is missing."
+                                        .formatted(each.reason())));
+        if (asJson()) {
+            session().out().println(JsonWriter.write(JsonType.of(LagExplanation.class), lag));
+        } else {
+            new LagReport(lag).print(session());
         }
     }
 
@@ -156,7 +190,7 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
     private void printRebalances(List<Rebalance> rebalances, Node node) {
         if (rebalances.isEmpty()) {
             printStatus(
-                    "Group %s has not rebalanced since node %s became its coordinator."
+                    "No rebalance of group %s is recorded; its coordinator is node %s."
                             .formatted(group, node.id()));
             return;
         }

@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -72,20 +73,35 @@ public final class GroupsCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "List all groups with their type and state.")
-    static final class ListGroups extends AdminCommand {
+    @Command(
+            name = "list",
+            description =
+                    "List all groups with their type and state, and whether they are stuck or behind.")
+    static final class ListGroups extends DiagnosticsCommand {
         @Override
         protected void run(Admin admin) throws Exception {
-            var table = new Table("group", "type", "protocol", "state");
-            admin.listGroups().all().get().stream()
-                    .sorted(Comparator.comparing(GroupListing::groupId))
-                    .forEach(group ->
-                            table.row(
-                                    group.groupId(),
-                                    group.type().map(Object::toString).orElse(null),
-                                    group.protocol(),
-                                    group.groupState().map(Object::toString).orElse(null)));
-            print(table, "There are no groups.");
+            var groups =
+                    admin.listGroups().all().get().stream()
+                            .sorted(Comparator.comparing(GroupListing::groupId))
+                            .toList();
+            var progress =
+                    groups.isEmpty()
+                            ? Map.<String, String>of()
+                            : diagnostics(admin).groupProgress();
+            var table =
+                    Table.of(groups)
+                            .column("group", GroupListing::groupId)
+                            .column(
+                                    "type",
+                                    group -> group.type().map(Object::toString).orElse(null))
+                            .column("protocol", GroupListing::protocol)
+                            .column(
+                                    "state",
+                                    group -> group.groupState().map(Object::toString).orElse(null));
+            if (!progress.isEmpty()) {
+                table.column("progress", group -> progress.get(group.groupId()));
+            }
+            print(table.build(), "There are no groups.");
         }
     }
 
@@ -126,7 +142,7 @@ public final class GroupsCommand extends CommandGroup {
                     streams.ifPresent(report -> report.addTo(object));
                     json.add(object);
                 } else {
-                    printText(group, offsets, expiry);
+                    printText(admin, group, offsets, expiry);
                     streams.ifPresent(report -> report.print(session()));
                 }
             }
@@ -211,15 +227,22 @@ public final class GroupsCommand extends CommandGroup {
         }
 
         private void printText(
+                Admin admin,
                 ConsumerGroupDescription group,
                 Table offsets,
-                Optional<OffsetExpiryNotice> expiry) {
+                Optional<OffsetExpiryNotice> expiry)
+                throws Exception {
             long classic = classicMemberCount(group);
             var members =
                     Words.count(group.members().size(), "member")
                             + (classic == 0 ? "" : ", %s of them classic".formatted(classic));
             var summary = "  %s, %s, %s".formatted(group.type(), group.groupState(), members);
             session().out().println(session().bold(group.groupId()) + session().dim(summary));
+            if (!group.members().isEmpty()
+                    && offsets.asObjects().stream()
+                            .anyMatch(row -> !Objects.equals(row.get("lag"), 0L))) {
+                LagReport.printProblem(diagnostics(admin), group.groupId(), session());
+            }
             expiry.ifPresent(notice -> session().out().println(notice.message()));
             print(offsets, "Group %s has committed no offsets.".formatted(group.groupId()));
             session().out().println();

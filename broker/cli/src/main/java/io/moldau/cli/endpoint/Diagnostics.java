@@ -9,9 +9,12 @@ import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
+import io.moldau.broker.admin.model.GroupModel.GroupSummary;
+import io.moldau.broker.admin.model.GroupModel.GroupsRequest;
 import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
+import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
@@ -31,11 +34,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +123,24 @@ public final class Diagnostics {
                 () -> listOf(ApiRoutes.REBALANCES, group),
                 () -> List.of(coordinator),
                 pages -> pages.rebalances(group));
+    }
+
+    public LagExplanation lag(String group) throws Exception {
+        return withoutFallback(() -> api.call(ApiRoutes.LAG_EXPLANATION, new GroupRequest(group)));
+    }
+
+    /// Returns the `progress` of the groups that have one, or nothing if the API is unavailable.
+    public Map<String, String> groupProgress() throws Exception {
+        return tryApi(() ->
+                        api.list(
+                                ApiRoutes.GROUPS,
+                                page -> new GroupsRequest(page, null, null, null)))
+                .stream()
+                .flatMap(page -> page.items().stream())
+                .filter(group -> group.progress() != null)
+                .collect(
+                        Collectors.toMap(
+                                GroupSummary::id, GroupSummary::progress, (first, _) -> first));
     }
 
     public List<OffsetSnapshot> offsetHistory(String group) throws Exception {

@@ -8,6 +8,7 @@ import io.moldau.broker.shard.WorkTime;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,11 @@ public interface ClientConnection {
     default FetchQuota fetchQuota() {
         return FetchQuota.UNLIMITED;
     }
+
+    /// Records a Fetch or ShareFetch, for the explanation of a group's lag.
+    ///
+    /// @param topicId one of the request's topics
+    default void onFetch(Uuid topicId, boolean readCommitted) {}
 
     /// The client's `controller_mutation_rate` for the request that is being handled.
     default MutationQuota mutationQuota() {

@@ -45,6 +45,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -118,7 +119,8 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                                         store,
                                         types,
                                         () -> this.settings.offsetsRetentionMs(),
-                                        monotonicClockMs))
+                                        monotonicClockMs,
+                                        clock::wallMs))
                         .toList();
     }
 
@@ -378,6 +380,24 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
         var groupShard = groupShardOf(groupId);
         return CompletableFuture.supplyAsync(
                 () -> groupShard.rebalanceHistory(groupId), groupShard.executor());
+    }
+
+    /// Passes each later rebalance to `listener`, after the group has submitted its new state.
+    void onRebalance(BiConsumer<String, RebalanceEvent> listener) {
+        for (var groupShard : groupShards) {
+            groupShard
+                    .context()
+                    .recorder()
+                    .setListener((groupId, event) ->
+                            groupShard
+                                    .executor()
+                                    .executeLater(() -> listener.accept(groupId, event)));
+        }
+    }
+
+    /// See [CoordinatorOwnership#epochOf].
+    int epochOf(String groupId) {
+        return ownership.epochOf(groupId);
     }
 
     /// Lists the groups of this coordinator that have members, saved state or offsets.

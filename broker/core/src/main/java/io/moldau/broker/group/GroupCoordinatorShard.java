@@ -40,11 +40,12 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
             MetadataStore store,
             GroupTypes types,
             LongSupplier offsetsRetentionMs,
-            LongSupplier nowMs) {
+            LongSupplier nowMs,
+            LongSupplier wallMs) {
         this.executor = executor;
         this.runtime = new CoordinatorRuntime<>(this, ownership, executor, nowMs);
         var commandWriter = new CommandWriter<>(runtime, executor, store);
-        var recorder = new RebalanceRecorder();
+        var recorder = new RebalanceRecorder(wallMs);
         var stateWriter = new GroupStateWriter(runtime, commandWriter, recorder);
         this.context =
                 new GroupContext(

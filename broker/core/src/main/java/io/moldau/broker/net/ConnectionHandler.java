@@ -141,6 +141,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
                         stats.snapshot(id, info, frames.heldBytes() + responseMemory.heldBytes()));
     }
 
+    Optional<FetchingClient> fetching() {
+        return Optional.ofNullable(connection).map(stats::fetching);
+    }
+
     ConnectionWork work() {
         return work;
     }

@@ -21,7 +21,8 @@ final class ConnectionStats {
     private volatile String clientId = "";
     private volatile @Nullable Throttling lastThrottling;
 
-    private record Throttling(long durationMs, long endNanos) {}
+    /// @param isPrevailing whether it is longer than the time since the previous one ended
+    private record Throttling(long durationMs, long endNanos, boolean isPrevailing) {}
 
     void onRequest(String requestClientId, int bytes) {
         requests.lazySet(requests.getPlain() + 1);
@@ -39,7 +40,12 @@ final class ConnectionStats {
     }
 
     void onThrottled(long durationMs, long endNanos) {
-        lastThrottling = new Throttling(durationMs, endNanos);
+        var last = lastThrottling;
+        boolean isPrevailing =
+                last == null
+                        || endNanos - last.endNanos()
+                                < 2 * TimeUnit.MILLISECONDS.toNanos(durationMs);
+        lastThrottling = new Throttling(durationMs, endNanos, isPrevailing);
     }
 
     private long throttleTimeMs() {
@@ -47,6 +53,21 @@ final class ConnectionStats {
         return last != null && System.nanoTime() - last.endNanos() < THROTTLING_SHOWN_NANOS
                 ? last.durationMs()
                 : 0;
+    }
+
+    /// Returns null if the connection has not fetched.
+    @Nullable FetchingClient fetching(NettyClientConnection connection) {
+        var fetch = connection.lastFetch();
+        var last = lastThrottling;
+        return fetch == null
+                ? null
+                : new FetchingClient(
+                        clientId,
+                        connection.clientAddress().getAddress().getHostAddress(),
+                        fetch.topicId(),
+                        fetch.readCommitted(),
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fetch.atNanos()),
+                        last != null && last.isPrevailing() ? throttleTimeMs() : 0);
     }
 
     ConnectedClient snapshot(String id, NettyClientConnection connection, long memoryBytes) {

@@ -16,7 +16,9 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 
 /// The [ClientConnection] that request handlers see for a Netty channel.
 final class NettyClientConnection implements ClientConnection {
@@ -36,6 +38,7 @@ final class NettyClientConnection implements ClientConnection {
     private final ResponseMemory responseMemory;
     private FetchQuota fetchQuota = FetchQuota.UNLIMITED;
     private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
+    private volatile @Nullable LastFetch lastFetch;
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
 
@@ -135,6 +138,17 @@ final class NettyClientConnection implements ClientConnection {
     @Override
     public FetchQuota fetchQuota() {
         return fetchQuota;
+    }
+
+    record LastFetch(Uuid topicId, boolean readCommitted, long atNanos) {}
+
+    @Override
+    public void onFetch(Uuid topicId, boolean readCommitted) {
+        lastFetch = new LastFetch(topicId, readCommitted, System.nanoTime());
+    }
+
+    @Nullable LastFetch lastFetch() {
+        return lastFetch;
     }
 
     @Override

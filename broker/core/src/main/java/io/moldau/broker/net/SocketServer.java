@@ -318,6 +318,13 @@ public final class SocketServer implements AutoCloseable {
         return clients;
     }
 
+    /// Returns a snapshot of the open connections that have fetched.
+    public List<FetchingClient> fetchingClients() {
+        return connections.values().stream()
+                .flatMap(handler -> handler.fetching().stream())
+                .toList();
+    }
+
     /// Returns the totals of the clients that most recently closed connections. Each has an id of
     /// its own, and the address of its last connection.
     public List<ConnectedClient> closedClients() {

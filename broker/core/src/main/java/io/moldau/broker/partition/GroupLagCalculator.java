@@ -6,6 +6,7 @@ import io.moldau.log.TimestampOffset;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.GroupLag;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -88,10 +89,12 @@ public final class GroupLagCalculator {
         private final long nowMs = replicaManager.clock().wallMs();
         private final long startNanos = replicaManager.clock().monotonicNanos();
         private final List<GroupLag> lags = new ArrayList<>();
+        private final boolean readsLogs;
         private int next;
         private int firstLookups;
 
-        ShardScan(ItemsByShard.Group<GroupPosition> group) {
+        ShardScan(ItemsByShard.Group<GroupPosition> group, boolean readsLogs) {
+            this.readsLogs = readsLogs;
             shard = group.shard();
             positions = group.items();
         }
@@ -112,10 +115,10 @@ public final class GroupLagCalculator {
             for (int lookups = 0; lookups < LOOKUPS_PER_TASK && next < positions.size(); next++) {
                 var position = positions.get(next);
                 GroupLag lag = null;
-                if (position.previous != null || hasTimeForAnother()) {
+                if (readsLogs && (position.previous != null || hasTimeForAnother())) {
                     lag = lagOf(position, nowMs);
                     lookups++;
-                } else if (estimates) {
+                } else if (estimates || !readsLogs) {
                     lag = estimateOf(position, nowMs);
                     lookups++;
                 }
@@ -166,6 +169,16 @@ public final class GroupLagCalculator {
         return lookUp(positions);
     }
 
+    /// Returns [estimates][GroupLag#estimate] for the first groups that together have `offsetsMax`
+    /// offsets on the partitions that this node leads. Neither opens nor reads a log.
+    public CompletableFuture<List<GroupLag>> estimate(Collection<String> groups, int offsetsMax) {
+        var positions = new ArrayList<GroupPosition>();
+        for (var each = groups.iterator(); each.hasNext() && positions.size() < offsetsMax; ) {
+            addPositions(each.next(), positions);
+        }
+        return scan(positions, false);
+    }
+
     private void addPositions(String group, List<GroupPosition> positions) {
         var cached = cache.getOrDefault(group, Map.of());
         var image = replicaManager.image();
@@ -199,9 +212,15 @@ public final class GroupLagCalculator {
     }
 
     private CompletableFuture<List<GroupLag>> lookUp(List<GroupPosition> positions) {
+        return scan(positions, true);
+    }
+
+    private CompletableFuture<List<GroupLag>> scan(
+            List<GroupPosition> positions, boolean readsLogs) {
         var byShard = new ItemsByShard<GroupPosition>();
         positions.forEach(position -> byShard.add(position.partition.shard(), position));
-        var parts = byShard.all().stream().map(group -> new ShardScan(group).run()).toList();
+        var parts =
+                byShard.all().stream().map(group -> new ShardScan(group, readsLogs).run()).toList();
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
                 .thenApply(_ -> {
                     var all = new ArrayList<GroupLag>();

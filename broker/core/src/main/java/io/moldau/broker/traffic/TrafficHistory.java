@@ -49,7 +49,7 @@ public final class TrafficHistory {
         return nearestSampleMs(nowMs) + INTERVAL_MS - nowMs;
     }
 
-    private static long nearestSampleMs(long nowMs) {
+    public static long nearestSampleMs(long nowMs) {
         return Math.floorDiv(nowMs + INTERVAL_MS / 2, INTERVAL_MS) * INTERVAL_MS;
     }
 

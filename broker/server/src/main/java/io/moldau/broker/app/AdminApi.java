@@ -8,6 +8,7 @@ import io.moldau.broker.admin.RouteDispatcher;
 import io.moldau.broker.admin.RouteSecurity;
 import io.moldau.broker.admin.auth.Authenticator;
 import io.moldau.broker.admin.auth.HttpPeer;
+import io.moldau.broker.admin.auth.LoginPolicy;
 import io.moldau.broker.admin.cluster.AdminNodesService;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.Caller;
@@ -23,6 +24,7 @@ import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.records.LocalStrays;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
+import io.moldau.broker.admin.report.ProgressReporter;
 import io.moldau.broker.admin.report.TieringReporter;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The admin API of this node, and its service for the APIs of other nodes. The parts are created
 /// by the first request, so that an unused API costs neither startup time nor memory. Only the
-/// traffic history is recorded from the start, so that the first request has the last hour.
+/// traffic and the lag are recorded from the start, so that the first request has the last hour.
 final class AdminApi implements RouteSecurity {
     private final NodeContext node;
     private final ClusterMembership membership;
@@ -59,6 +61,7 @@ final class AdminApi implements RouteSecurity {
     private final @Nullable BackupSubsystem backups;
     private final @Nullable LocalRegistry registry;
     private final TrafficHistory history;
+    private final LagSampler lagSampler;
     private @Nullable LocalNode localNode;
     private @Nullable ApiDispatcher dispatcher;
     private @Nullable Authenticator authenticator;
@@ -99,7 +102,13 @@ final class AdminApi implements RouteSecurity {
                         coordinators.replicaManager().traffic(),
                         network.server().requestTimes(),
                         node.clock());
-        coordinators.shard().repeat(history::delayMs, history::sample);
+        this.lagSampler = new LagSampler(coordinators, shareGroups);
+        coordinators.shard().repeat(history::delayMs, this::sample);
+    }
+
+    private void sample() {
+        history.sample();
+        lagSampler.sample();
     }
 
     /// Serves the calls of other nodes.
@@ -194,7 +203,10 @@ final class AdminApi implements RouteSecurity {
                             node,
                             security.authentication(),
                             AdminSecurity.of(node.config()),
-                            security.auditor());
+                            security.auditor(),
+                            LoginPolicy.Service.ADMIN_API,
+                            node.config().getBoolean(NetworkSettings.ADMIN_REMOTE_INSECURE),
+                            0);
             var nodeName =
                     Integer.toHexString(node.quorum().image().clusterId().hashCode())
                             + "-"
@@ -312,13 +324,19 @@ final class AdminApi implements RouteSecurity {
                         coordinators.replicaManager(), node.quorum()::offsets);
         var reporter =
                 new GroupReporter(
-                        node.nodeId(),
                         coordinators.groups(),
+                        coordinators.rebalances(),
                         lags,
-                        shareGroups.requests().manager());
+                        lagSampler.history(),
+                        shareGroups.requests().manager(),
+                        node.clock());
         local.serve(NodeQueries.GROUPS, _ -> reporter.groups());
         local.serve(NodeQueries.OFFSETS, request -> reporter.offsets(request.group()));
         local.serve(NodeQueries.REBALANCES, request -> reporter.rebalances(request.group()));
+        var progress =
+                new ProgressReporter(
+                        lagSampler.history(), network.server(), node.quorum()::image, node.clock());
+        local.serve(NodeQueries.PROGRESS, progress::report);
         local.serve(NodeQueries.EXPIRY, request -> reporter.expiry(request.group()));
     }
 }

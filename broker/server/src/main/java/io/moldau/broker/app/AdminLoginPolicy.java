@@ -6,25 +6,26 @@ import io.moldau.broker.api.Auditor;
 import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.definition.ClusterSettings;
-import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.security.ListenerSecurity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/// Derives the authentication of the admin API from the node's listeners and the cluster.
+/// Derives the authentication of the admin API or the schema registry from the node's listeners and
+/// the cluster.
 record AdminLoginPolicy(
-        NodeContext node, ClientSecurity security, AdminSecurity selected, Auditor auditor)
+        NodeContext node,
+        ClientSecurity security,
+        AdminSecurity selected,
+        Auditor auditor,
+        Service service,
+        boolean allowsInsecureRemoteClients,
+        long verificationLifetimeMs)
         implements LoginPolicy {
     @Override
     public boolean isLoginRequired() {
         return AdminSecurity.isLoginRequired(node.settings().current(), node.quorum().image());
-    }
-
-    @Override
-    public boolean allowsInsecureRemoteClients() {
-        return node.config().getBoolean(NetworkSettings.ADMIN_REMOTE_INSECURE);
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.config.definition.TokenSettings;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.GroupCoordinatorSettings;
+import io.moldau.broker.group.StoredRebalances;
 import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.group.common.GroupView;
@@ -103,6 +104,7 @@ record CoordinatorSubsystem(
     @Override
     public void start() {
         node.metadataMemory().tick();
+        rebalances().start();
         groups.start();
         transactions.start();
     }
@@ -134,12 +136,16 @@ record CoordinatorSubsystem(
         var quorum = node.quorum();
         return List.of(
                 DiagnosticPages.rebalances(
-                        node.nodeId(), group -> Subsystem.await(groups.rebalanceHistory(group))),
+                        node.nodeId(), group -> Subsystem.await(rebalances().of(group))),
                 DiagnosticPages.offsetHistory(
                         node.nodeId(),
                         quorum::image,
                         group -> quorum.offsets().offsetHistory(group)),
                 DiagnosticPages.expiringOffsets(node.nodeId(), this::expiringOffsets));
+    }
+
+    StoredRebalances rebalances() {
+        return new StoredRebalances(node.nodeId(), node.quorum(), groups);
     }
 
     private Map<String, Integer> memberCounts() {

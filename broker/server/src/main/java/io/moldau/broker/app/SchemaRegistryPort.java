@@ -1,11 +1,9 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.admin.auth.Authenticator;
-import io.moldau.broker.admin.auth.LoginListener;
 import io.moldau.broker.admin.auth.LoginPolicy;
 import io.moldau.broker.admin.cluster.LocalRegistry;
 import io.moldau.broker.admin.route.ApiException;
-import io.moldau.broker.api.Auditor;
 import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.RegistryEndpoint;
@@ -15,7 +13,6 @@ import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,13 +45,14 @@ final class SchemaRegistryPort {
                         ? new InetSocketAddress((InetAddress) null, listen.port())
                         : new InetSocketAddress(listen.host(), listen.port());
         var policy =
-                new Policy(
-                        new AdminLoginPolicy(
-                                node,
-                                security.authentication(),
-                                endpoint.security(),
-                                security.auditor()),
-                        endpoint.isInsecure());
+                new AdminLoginPolicy(
+                        node,
+                        security.authentication(),
+                        endpoint.security(),
+                        security.auditor(),
+                        new LoginPolicy.Service("schema registry", "schema.registry"),
+                        endpoint.isInsecure(),
+                        VERIFICATION_LIFETIME_MS);
         var tlsListener = endpoint.security().tlsListener().map(security.authentication()::of);
         boolean isProtected = policy.isLoginRequired() && tlsListener.isPresent();
         if (!address.isUnresolved()
@@ -101,50 +99,6 @@ final class SchemaRegistryPort {
                     "The schema registry cannot listen on %s: %s. Free the port, or set schema.registry.listen to another address."
                             .formatted(listen, e.getMessage()),
                     e);
-        }
-    }
-
-    /// The login of the admin API, with the registry's own rule for other machines.
-    private record Policy(LoginPolicy admin, boolean allowsInsecureRemoteClients)
-            implements LoginPolicy {
-        @Override
-        public Service service() {
-            return new Service("schema registry", "schema.registry");
-        }
-
-        @Override
-        public long verificationLifetimeMs() {
-            return VERIFICATION_LIFETIME_MS;
-        }
-
-        @Override
-        public boolean isLoginRequired() {
-            return admin.isLoginRequired();
-        }
-
-        @Override
-        public List<LoginListener> listeners() {
-            return admin.listeners();
-        }
-
-        @Override
-        public boolean isDelegationToken(String user) {
-            return admin.isDelegationToken(user);
-        }
-
-        @Override
-        public long sessionTimeoutMs() {
-            return admin.sessionTimeoutMs();
-        }
-
-        @Override
-        public Auditor auditor() {
-            return admin.auditor();
-        }
-
-        @Override
-        public Object credentialsOf(String user) {
-            return admin.credentialsOf(user);
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.testing.TestClients;
 import java.io.ByteArrayInputStream;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +44,34 @@ class ExplainGroupCommandTest {
                     && member.groupMetadata().generationId() > 0;
         });
         return member;
+    }
+
+    @Test
+    void theRebalancesSurviveTheLossOfTheCoordinatorButNotTheDeletionOfTheGroup() throws Exception {
+        try (var nodes = TestNodes.withApi(directory, 3, Map.of());
+                var admin = nodes.clients().admin()) {
+            nodes.clients().createTopic(new NewTopic("orders", 1, (short) 3));
+            member(nodes, "anne").close();
+            int coordinator = GroupsCommand.describe(admin, "billing").coordinator().id();
+            int survivor = coordinator % 3 + 1;
+            var commands = new TestCommands(InProcessNodes.address(nodes.node(survivor)));
+            await().untilAsserted(() ->
+                    assertThat(commands.output("groups", "explain", "billing"))
+                            .containsPattern("client anne [^\n]* left"));
+            nodes.clients().commit("billing", "orders", 0); // Follows the copy of the rebalance.
+
+            nodes.kill(coordinator);
+
+            await().atMost(Duration.ofMinutes(1))
+                    .ignoreExceptions()
+                    .untilAsserted(() ->
+                            assertThat(commands.output("groups", "explain", "billing"))
+                                    .containsOnlyOnce("joined")
+                                    .containsPattern("client anne [^\n]* left"));
+            commands.output("groups", "delete", "billing");
+            nodes.clients(survivor).commit("billing", "orders", 0);
+            assertThat(commands.output("groups", "explain", "billing")).doesNotContain("anne");
+        }
     }
 
     @Test

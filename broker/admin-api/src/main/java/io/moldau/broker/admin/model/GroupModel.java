@@ -25,6 +25,8 @@ public final class GroupModel {
     /// @param topics the number of topics for which the group has offsets
     /// @param lagRecords null unless the lag of all partitions is known
     /// @param lagSeconds the age of the oldest unread record; null for a share group
+    /// @param progress `stuck`, `behind` or `catching_up` if records have been unread for 70 s; a
+    ///   group without members is not `stuck`
     public record GroupSummary(
             String id,
             String type,
@@ -33,7 +35,12 @@ public final class GroupModel {
             @Nullable Integer members,
             int topics,
             @Exact @Nullable Long lagRecords,
-            @Nullable Double lagSeconds) {}
+            @Nullable Double lagSeconds,
+            @Nullable String progress) {
+        public static final String STUCK = "stuck";
+        public static final String BEHIND = "behind";
+        public static final String CATCHING_UP = "catching_up";
+    }
 
     /// @param protocolType such as `consumer` or `connect`
     /// @param expiringOffsets the number of offsets that expire within a day
@@ -59,6 +66,7 @@ public final class GroupModel {
     /// @param offset the committed offset, or the start offset of a share partition
     /// @param endOffset the high watermark; null for a share group
     /// @param share set for a share group
+    /// @param progress as in [GroupSummary]
     public record GroupOffset(
             String topic,
             int partition,
@@ -67,7 +75,8 @@ public final class GroupModel {
             @Exact @Nullable Long lagRecords,
             @Nullable Double lagSeconds,
             @Nullable Long committedAtMs,
-            @Nullable ShareProgress share) {}
+            @Nullable ShareProgress share,
+            @Nullable String progress) {}
 
     /// The records in flight of a share partition. The components named `oldest…` describe the
     /// record at the start offset, if it has been delivered.

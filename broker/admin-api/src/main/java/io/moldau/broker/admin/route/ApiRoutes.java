@@ -55,6 +55,7 @@ import io.moldau.broker.admin.model.GroupModel.OffsetReset;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.GroupModel.ResetOffsetsRequest;
+import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.model.RecordModel.ExportRequest;
@@ -301,6 +302,11 @@ public final class ApiRoutes {
             list("GET /groups/{group}/offsets", GroupListRequest.class, GroupOffset.class)
                     .summary("Lists the offset and lag of each partition")
                     .requires(onGroup(DESCRIBE, ApiKeys.OFFSET_FETCH));
+    public static final ApiRoute<GroupRequest, LagExplanation> LAG_EXPLANATION =
+            route("GET /groups/{group}/lag", GroupRequest.class, LagExplanation.class)
+                    .summary(
+                            "Explains the lag: its causes, its last hour and each partition's member")
+                    .requires(onGroup(DESCRIBE, ApiKeys.DESCRIBE_GROUPS));
     public static final ApiRoute<GroupListRequest, Page<Rebalance>> REBALANCES =
             list("GET /groups/{group}/rebalances", GroupListRequest.class, Rebalance.class)
                     .summary("Lists the rebalances with their causes, oldest first")

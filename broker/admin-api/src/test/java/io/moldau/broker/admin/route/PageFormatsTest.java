@@ -77,7 +77,7 @@ class PageFormatsTest {
 
         assertPage(
                 PageFormats.SHARE_PARTITIONS,
-                List.of(new GroupOffset("t", 0, 10, null, 2L, null, null, progress)),
+                List.of(new GroupOffset("t", 0, 10, null, 2L, null, null, progress, null)),
                 "topic|partition|startOffset|lag|acquired|awaitingRedelivery|awaitingDeadLetter|stalledMs|oldestState|oldestDeliveryCount|oldestMember|oldestRemainingMs|deadLetterError",
                 "t|0|10|2|3|4|5|6|acquired|7|m|8|");
     }

@@ -8,10 +8,12 @@ public interface LoginPolicy {
     /// What the messages call a service and its settings.
     ///
     /// @param prefix of the settings `tls` and `remote.insecure`
-    record Service(String name, String prefix) {}
+    record Service(String name, String prefix) {
+        public static final Service ADMIN_API = new Service("admin API", "admin");
+    }
 
     default Service service() {
-        return new Service("admin API", "admin");
+        return Service.ADMIN_API;
     }
 
     /// Returns for how long a verified password or token is accepted again without a SASL exchange,

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -31,6 +32,15 @@ public record LogOffsets(Map<TopicPartition, Long> offsets, List<UnavailableNode
         return at(call, partitions, ListOffsetsRequest.LATEST_TIMESTAMP);
     }
 
+    /// Returns the last stable offsets.
+    public static LogOffsets stable(ApiCall call, Collection<TopicPartition> partitions) {
+        return at(
+                call,
+                partitions,
+                ListOffsetsRequest.LATEST_TIMESTAMP,
+                IsolationLevel.READ_COMMITTED);
+    }
+
     /// Returns the first records at or after a time that a user gave.
     public static LogOffsets since(
             ApiCall call, Collection<TopicPartition> partitions, @Nullable Long timestampMs) {
@@ -40,9 +50,17 @@ public record LogOffsets(Map<TopicPartition, Long> offsets, List<UnavailableNode
         return at(call, partitions, timestampMs);
     }
 
-    /// Sends one ListOffsets request to each leader.
     private static LogOffsets at(
             ApiCall call, Collection<TopicPartition> partitions, long timestamp) {
+        return at(call, partitions, timestamp, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    /// Sends one ListOffsets request to each leader.
+    private static LogOffsets at(
+            ApiCall call,
+            Collection<TopicPartition> partitions,
+            long timestamp,
+            IsolationLevel isolation) {
         var image = call.cluster().image();
         var byLeader = new HashMap<Integer, List<TopicPartition>>();
         for (var name : partitions) {
@@ -56,8 +74,8 @@ public record LogOffsets(Map<TopicPartition, Long> offsets, List<UnavailableNode
                         leader ->
                                 call.sendAsync(
                                         leader,
-                                        ClusterRequests.listOffsets(
-                                                byLeader.get(leader), timestamp),
+                                        ClusterRequests.listOffsets(byLeader.get(leader), timestamp)
+                                                .setIsolationLevel(isolation.id()),
                                         LIST_OFFSETS_VERSION,
                                         ListOffsetsResponseData.class));
         var offsets = new HashMap<TopicPartition, Long>();

@@ -64,6 +64,9 @@ public final class NodeQueries {
     public static final NodeQuery<GroupRequest, ExpiryReport> EXPIRY =
             NodeQuery.of("expiry", GroupRequest.class, ExpiryReport.class);
 
+    public static final NodeQuery<ProgressRequest, ProgressReport> PROGRESS =
+            NodeQuery.of("progress", ProgressRequest.class, ProgressReport.class);
+
     private NodeQueries() {}
 
     /// @param certificateDaysLeft that of the certificate that expires first
@@ -189,20 +192,57 @@ public final class NodeQueries {
     public record ActiveGroup(String group, String type, String state, int members) {}
 
     /// @param partitions the number of partitions whose lag is known and included
+    /// @param progress see [GroupProgress]
     public record LagSum(
-            String group, String topic, int partitions, long records, @Nullable Double seconds) {
+            String group,
+            String topic,
+            int partitions,
+            long records,
+            @Nullable Double seconds,
+            @Nullable String progress) {
         public LagSum plus(LagSum other) {
             var oldest =
                     seconds == null || other.seconds == null
                             ? null
                             : (Double) Math.max(seconds, other.seconds);
             return new LagSum(
-                    group, topic, partitions + other.partitions, records + other.records, oldest);
+                    group,
+                    topic,
+                    partitions + other.partitions,
+                    records + other.records,
+                    oldest,
+                    GroupProgress.combine(progress, other.progress));
         }
     }
 
     /// @param offsets those of the partitions that the node leads
     public record OffsetsReport(List<GroupOffset> offsets) {}
+
+    /// @param clientIds those of the group's members
+    public record ProgressRequest(String group, List<String> topics, List<String> clientIds) {}
+
+    /// @param samples the sums of the requested topics
+    public record ProgressReport(
+            List<LagTotal> samples, List<EarlierOffsets> earlier, List<Fetcher> fetchers) {}
+
+    /// @param partitions the number of partitions that `records` covers
+    public record LagTotal(long atMs, long records, int partitions) {
+        public LagTotal plus(LagTotal other) {
+            return new LagTotal(atMs, records + other.records, partitions + other.partitions);
+        }
+    }
+
+    /// @param ageMs the age of the sample by the node's clock
+    public record EarlierOffsets(
+            String topic, int partition, long ageMs, long committed, long end) {}
+
+    /// A connection that last fetched from one of the requested topics; see `FetchingClient`.
+    public record Fetcher(
+            String clientId,
+            String host,
+            boolean readCommitted,
+            long idleMs,
+            long throttleTimeMs) {}
 
     public record RebalancesReport(List<Rebalance> rebalances) {}
 

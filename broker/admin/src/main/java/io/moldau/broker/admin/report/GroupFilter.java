@@ -31,7 +31,8 @@ public record GroupFilter(NameFilter names) {
                 reported.lagRecords(),
                 reported.lagSeconds(),
                 committedAtMs,
-                reported.share() == null ? null : shareProgress(group, reported.share()));
+                reported.share() == null ? null : shareProgress(group, reported.share()),
+                reported.progress());
     }
 
     private ShareProgress shareProgress(String group, ShareProgress share) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.report;
 
+import io.moldau.broker.admin.cluster.GroupProgress;
 import io.moldau.broker.admin.cluster.NodeQueries.ActiveGroup;
 import io.moldau.broker.admin.cluster.NodeQueries.ExpiryReport;
 import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
@@ -13,24 +14,31 @@ import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.admin.model.GroupModel.ShareProgress;
 import io.moldau.broker.group.GroupCoordinator;
-import io.moldau.broker.group.history.RebalanceEvent;
+import io.moldau.broker.group.StoredRebalances;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.partition.GroupLagCalculator;
 import io.moldau.broker.share.SharePartitionManager;
+import io.moldau.broker.traffic.LagHistory;
+import io.moldau.broker.traffic.LagTrend;
+import io.moldau.env.Clock;
+import io.moldau.metadata.GroupLag;
 import io.moldau.proto.share.SharePartitionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the groups that this node coordinates, and the lag on the partitions that it leads.
 public record GroupReporter(
-        int nodeId,
         GroupCoordinator coordinator,
+        StoredRebalances history,
         GroupLagCalculator lags,
-        SharePartitionManager sharePartitions) {
+        LagHistory lagHistory,
+        SharePartitionManager sharePartitions,
+        Clock clock) {
 
     public GroupsReport groups() {
         var active = new ArrayList<ActiveGroup>();
@@ -43,14 +51,15 @@ public record GroupReporter(
         var all = lags.read(NodeResults::await);
         var sums = new ArrayList<LagSum>();
         for (var lag : all.partitions()) {
-            var topic = lag.partition().topic();
-            sums.add(new LagSum(lag.group(), topic, 1, lag.records(), lag.secondsIfKnown()));
+            sums.add(sum(lag, lag.secondsIfKnown()));
         }
         for (var sum : all.otherGroups()) {
-            sums.add(new LagSum(sum.group(), sum.topic(), sum.partitions(), sum.records(), null));
+            sums.add(
+                    new LagSum(
+                            sum.group(), sum.topic(), sum.partitions(), sum.records(), null, null));
         }
         for (var status : NodeResults.await(sharePartitions.describeAll())) {
-            sums.add(new LagSum(status.getGroup(), status.getTopic(), 1, status.getLag(), null));
+            sums.add(sum(shareLag(status), null));
         }
         // Nested, because a combined key of two numbered names has many hash collisions.
         var byGroup = new HashMap<String, Map<String, LagSum>>();
@@ -60,6 +69,27 @@ public record GroupReporter(
         return new GroupsReport(
                 active,
                 byGroup.values().stream().flatMap(topics -> topics.values().stream()).toList());
+    }
+
+    private LagSum sum(GroupLag lag, @Nullable Double seconds) {
+        return new LagSum(
+                lag.group(), lag.partition().topic(), 1, lag.records(), seconds, progress(lag));
+    }
+
+    private @Nullable String progress(GroupLag lag) {
+        long nowMs = clock.wallMs();
+        var earlier =
+                lag.records() == 0 ? null : lagHistory.earlier(lag.group(), lag.partition(), nowMs);
+        return GroupProgress.of(
+                LagTrend.of(lag.committed(), lag.end(), lag.records(), earlier, nowMs));
+    }
+
+    /// Treats the start offset as the committed one, and the unfinished records as the next ones.
+    public static GroupLag shareLag(SharePartitionStatus status) {
+        long start = status.getStartOffset();
+        var partition = new TopicPartition(status.getTopic(), status.getPartition());
+        return GroupLag.estimate(
+                status.getGroup(), partition, start, start, start + status.getLag(), 0);
     }
 
     public OffsetsReport offsets(String group) {
@@ -74,14 +104,15 @@ public record GroupReporter(
                                         lag.records(),
                                         lag.secondsIfKnown(),
                                         null,
-                                        null));
+                                        null,
+                                        progress(lag)));
         var shared =
                 NodeResults.await(sharePartitions.describeLatest(group)).stream()
-                        .map(GroupReporter::shareOffset);
+                        .map(status -> shareOffset(status, progress(shareLag(status))));
         return new OffsetsReport(Stream.concat(committed, shared).toList());
     }
 
-    public static GroupOffset shareOffset(SharePartitionStatus status) {
+    public static GroupOffset shareOffset(SharePartitionStatus status, @Nullable String trend) {
         var oldest = status.getOldest();
         var progress =
                 new ShareProgress(
@@ -102,7 +133,8 @@ public record GroupReporter(
                 status.getLag(),
                 null,
                 null,
-                progress);
+                progress,
+                trend);
     }
 
     private static @Nullable String nullIfEmpty(String text) {
@@ -111,12 +143,13 @@ public record GroupReporter(
 
     public RebalancesReport rebalances(String group) {
         return new RebalancesReport(
-                NodeResults.await(coordinator.rebalanceHistory(group)).stream()
-                        .map(event -> rebalance(nodeId, event))
+                NodeResults.await(history.of(group)).stream()
+                        .map(GroupReporter::rebalance)
                         .toList());
     }
 
-    public static Rebalance rebalance(int nodeId, RebalanceEvent event) {
+    public static Rebalance rebalance(StoredRebalances.Entry entry) {
+        var event = entry.event();
         var unknown = RebalanceReason.of(RebalanceReason.Kind.OTHER, "no reason was given");
         var reasons = event.reasons().isEmpty() ? List.of(unknown) : event.reasons();
         var causes =
@@ -130,7 +163,7 @@ public record GroupReporter(
                                         reason.kind().advice()))
                         .toList();
         return new Rebalance(
-                nodeId,
+                entry.node(),
                 event.atMs(),
                 event.epoch(),
                 event.memberCount(),

@@ -67,7 +67,7 @@ public final class ApiDispatcher implements HttpApi {
     private final BooleanSupplier isRestoring;
     private final ApiHandlers handlers = new ApiHandlers();
 
-    private record Match(ApiRoute<?, ?> route, Map<String, String> parameters) {}
+    record Match(ApiRoute<?, ?> route, Map<String, String> parameters) {}
 
     /// @param explainer decides an ACL request; throws [ApiException] if the node cannot
     public ApiDispatcher(
@@ -87,7 +87,7 @@ public final class ApiDispatcher implements HttpApi {
         new ClusterResource(quorum, groups, problems, clock).register(handlers);
         new TopicResource(new ReportCache<>(cluster, NodeQueries.TOPICS, clock), settings)
                 .register(handlers);
-        new GroupResource(groups).register(handlers);
+        new GroupResource(groups, new LagExplainer(clock)).register(handlers);
         new AclResource(explainer).register(handlers);
         BalancerResource.register(handlers);
         BrokerConfigResource.register(handlers);
@@ -226,7 +226,7 @@ public final class ApiDispatcher implements HttpApi {
     }
 
     /// Returns the routes of the request's path by method.
-    private static Map<String, Match> find(URI target) {
+    static Map<String, Match> find(URI target) {
         var rawPath = Objects.requireNonNullElse(target.getRawPath(), "");
         var path =
                 rawPath.startsWith(ApiRoutes.PREFIX)

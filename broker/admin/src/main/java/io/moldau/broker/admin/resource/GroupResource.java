@@ -31,11 +31,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Groups, and their offsets and history.
-record GroupResource(GroupSummaries summaries) {
+record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
     void register(ApiHandlers handlers) {
         handlers.on(ApiRoutes.GROUPS, this::list);
         handlers.on(ApiRoutes.GROUP, GroupResource::describe);
         handlers.on(ApiRoutes.GROUP_OFFSETS, GroupResource::listOffsets);
+        handlers.on(ApiRoutes.LAG_EXPLANATION, explainer::explain);
         handlers.on(ApiRoutes.REBALANCES, GroupResource::rebalances);
         handlers.on(
                 ApiRoutes.OFFSET_HISTORY,
@@ -81,7 +82,12 @@ record GroupResource(GroupSummaries summaries) {
             if (offset.lagRecords() != null) {
                 lags.add(
                         new LagSum(
-                                id, offset.topic(), 1, offset.lagRecords(), offset.lagSeconds()));
+                                id,
+                                offset.topic(),
+                                1,
+                                offset.lagRecords(),
+                                offset.lagSeconds(),
+                                offset.progress()));
             }
         }
         var type = StoredGroups.type(call, id);
@@ -106,7 +112,7 @@ record GroupResource(GroupSummaries summaries) {
                 all.unavailableNodes());
     }
 
-    private static Page<GroupOffset> offsets(ApiCall call, String id) {
+    static Page<GroupOffset> offsets(ApiCall call, String id) {
         var stored = StoredGroups.offsets(call, id);
         var leaders =
                 stored.keySet().stream()
@@ -124,7 +130,15 @@ record GroupResource(GroupSummaries summaries) {
         stored.forEach((name, offset) -> {
             var withoutLag =
                     new GroupOffset(
-                            name.topic(), name.partition(), offset, null, null, null, null, null);
+                            name.topic(),
+                            name.partition(),
+                            offset,
+                            null,
+                            null,
+                            null,
+                            null,
+                            null,
+                            null);
             var lag = measured.getOrDefault(name, withoutLag);
             var commit = call.cluster().offsets().get(id, name.topic(), name.partition());
             var committedAtMs = commit == null ? null : commit.commitTimestampMs();

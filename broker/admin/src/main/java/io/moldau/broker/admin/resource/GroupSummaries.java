@@ -83,6 +83,11 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                 state == null ? null : state.members(),
                 partitions.size(),
                 complete == null ? null : complete.records(),
-                complete == null ? null : complete.seconds());
+                complete == null ? null : complete.seconds(),
+                lag == null
+                                || (GroupSummary.STUCK.equals(lag.progress())
+                                        && (state == null || state.members() == 0))
+                        ? null
+                        : lag.progress());
     }
 }

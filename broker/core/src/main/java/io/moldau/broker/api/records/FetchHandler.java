@@ -243,6 +243,10 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             List<FetchItem> items,
             int bytesMax) {
         var connection = context.connection();
+        var topicId = items.isEmpty() ? null : items.getFirst().topicId();
+        if (topicId != null) {
+            connection.onFetch(topicId, request.isolationLevel() == READ_COMMITTED);
+        }
         var job =
                 new FetchJob(
                                 items,

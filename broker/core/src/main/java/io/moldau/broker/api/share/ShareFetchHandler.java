@@ -154,6 +154,9 @@ public record ShareFetchHandler(ShareRequests requests, int responseBytesMax)
                         isClosing || request.isRenewAck() ? List.of() : session.partitions());
         // Each request starts with another partition, so that none is starved by the record limit.
         Collections.rotate(fetched, -request.shareSessionEpoch());
+        if (!fetched.isEmpty()) {
+            context.connection().onFetch(fetched.getFirst().topicId(), false);
+        }
         return requests.run(context, session, fetched, acknowledged, limits, isClosing)
                 .thenApply(items ->
                         response(context, session, items, added, acknowledged.keySet(), quota));

@@ -57,7 +57,7 @@ public final class ClassicGroupType implements GroupType {
                     context,
                     settings);
         }
-        context.recorder().onLoaded(groupId, saved.generation(), saved.members().size(), nowMs);
+        context.recorder().onLoaded(groupId, saved.generation(), saved.members().size());
         return new ClassicGroupEntry(
                 ClassicGroup.restored(saved, settings(), nowMs),
                 coordinatorEpoch,

@@ -8,6 +8,8 @@ import io.moldau.broker.group.history.RebalanceReason.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,8 +18,20 @@ import org.slf4j.LoggerFactory;
 public final class RebalanceRecorder {
     private static final Logger LOGGER = LoggerFactory.getLogger(RebalanceRecorder.class);
 
+    private final LongSupplier wallMs;
     private final RebalanceHistory history = new RebalanceHistory();
     private final Map<String, Long> countsByType = new ConcurrentHashMap<>();
+    private volatile BiConsumer<String, RebalanceEvent> listener = (_, _) -> {};
+
+    /// @param wallMs replaces the times of the events, because the clock of the groups is monotonic
+    public RebalanceRecorder(LongSupplier wallMs) {
+        this.wallMs = wallMs;
+    }
+
+    /// Sets the receiver of each rebalance and its group id. Thread-safe.
+    public void setListener(BiConsumer<String, RebalanceEvent> receiver) {
+        listener = receiver;
+    }
 
     /// Returns the rebalances of the groups of a [type][GroupView#type]. Thread-safe.
     public long count(String type) {
@@ -31,7 +45,7 @@ public final class RebalanceRecorder {
     /// Adds a classic group's rebalance that the caller has already logged.
     public void add(String groupId, RebalanceEvent event) {
         countsByType.merge(GroupView.CLASSIC, 1L, Long::sum);
-        history.add(groupId, event);
+        listener.accept(groupId, history.add(groupId, event.at(wallMs.getAsLong())));
     }
 
     /// Records the rebalances of a group whose assignment the coordinator computes.
@@ -45,13 +59,13 @@ public final class RebalanceRecorder {
                     .addKeyValue("partitionsMoved", event.moved().count())
                     .addKeyValue("reason", describeReasons(event.reasons(), event.omittedReasons()))
                     .log(event.memberCount() == 0 ? "group is empty" : "group reassigned");
-            history.add(groupId, event);
+            listener.accept(groupId, history.add(groupId, event.at(wallMs.getAsLong())));
         }
     }
 
     /// Records that this node has loaded a group with members, after a coordinator failover or its
     /// own restart. A coordinator never unloads such a group. An empty group is ignored.
-    public void onLoaded(String groupId, int epoch, int memberCount, long nowMs) {
+    public void onLoaded(String groupId, int epoch, int memberCount) {
         if (memberCount == 0) {
             return;
         }
@@ -62,7 +76,13 @@ public final class RebalanceRecorder {
         history.add(
                 groupId,
                 new RebalanceEvent(
-                        nowMs, epoch, memberCount, 0, MovedPartitions.NONE, List.of(reason), 0));
+                        wallMs.getAsLong(),
+                        epoch,
+                        memberCount,
+                        0,
+                        MovedPartitions.NONE,
+                        List.of(reason),
+                        0));
     }
 
     void onDeleted(String groupId) {

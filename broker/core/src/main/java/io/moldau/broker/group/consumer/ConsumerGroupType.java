@@ -53,7 +53,7 @@ public final class ConsumerGroupType implements GroupType {
             String groupId, ClusterImage image, int coordinatorEpoch, GroupContext context) {
         var saved = image.consumerGroup(groupId);
         long nowMs = context.nowMs();
-        context.recorder().onLoaded(groupId, saved.epoch(), saved.members().size(), nowMs);
+        context.recorder().onLoaded(groupId, saved.epoch(), saved.members().size());
         var group = ConsumerGroup.restored(saved, settings(groupId, image), nowMs);
         return new ConsumerGroupEntry(group, coordinatorEpoch, context, this);
     }

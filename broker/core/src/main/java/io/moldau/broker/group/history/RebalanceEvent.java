@@ -17,4 +17,9 @@ public record RebalanceEvent(
         long pausedMs,
         MovedPartitions moved,
         List<RebalanceReason> reasons,
-        int omittedReasons) {}
+        int omittedReasons) {
+    public RebalanceEvent at(long wallMs) {
+        return new RebalanceEvent(
+                wallMs, epoch, memberCount, pausedMs, moved, reasons, omittedReasons);
+    }
+}

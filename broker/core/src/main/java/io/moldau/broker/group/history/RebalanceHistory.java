@@ -1,6 +1,7 @@
 package io.moldau.broker.group.history;
 
 import io.moldau.broker.group.history.RebalanceReason.Kind;
+import io.moldau.metadata.RebalanceLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -12,7 +13,7 @@ import java.util.function.Predicate;
 /// The latest rebalances of the groups that have rebalanced most recently.
 public final class RebalanceHistory {
     private static final int GROUPS_MAX = 1_000;
-    private static final int EVENTS_MAX = 100;
+    private static final int EVENTS_MAX = RebalanceLog.ENTRIES_PER_GROUP_MAX;
 
     /// A client id that joins within this time after it left counts as restarted rather than added.
     private static final long RESTART_MS_MAX = 300_000;
@@ -20,7 +21,8 @@ public final class RebalanceHistory {
     /// Ordered by the time of the last rebalance, oldest first.
     private final Map<String, Deque<RebalanceEvent>> byGroup = new LinkedHashMap<>();
 
-    public void add(String groupId, RebalanceEvent event) {
+    /// Returns the event with its reasons classified.
+    public RebalanceEvent add(String groupId, RebalanceEvent event) {
         var before = byGroup.remove(groupId);
         var history = before == null ? new ArrayDeque<RebalanceEvent>() : before;
         byGroup.put(groupId, history);
@@ -31,6 +33,7 @@ public final class RebalanceHistory {
         if (byGroup.size() > GROUPS_MAX) {
             byGroup.remove(byGroup.keySet().iterator().next());
         }
+        return history.getLast();
     }
 
     public void remove(String groupId) {

@@ -52,7 +52,7 @@ public final class ShareGroupType implements GroupType {
             String groupId, ClusterImage image, int coordinatorEpoch, GroupContext context) {
         var saved = Objects.requireNonNull(image.shareGroups().group(groupId));
         long nowMs = context.nowMs();
-        context.recorder().onLoaded(groupId, saved.epoch(), saved.members().size(), nowMs);
+        context.recorder().onLoaded(groupId, saved.epoch(), saved.members().size());
         return new ShareGroupEntry(
                 ShareGroup.restored(saved, image, settings(groupId, image), nowMs),
                 coordinatorEpoch,

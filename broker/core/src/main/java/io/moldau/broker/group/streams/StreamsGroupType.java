@@ -69,7 +69,7 @@ public final class StreamsGroupType implements GroupType {
             String groupId, ClusterImage image, int coordinatorEpoch, GroupContext context) {
         var saved = image.streamsGroup(groupId);
         long nowMs = context.nowMs();
-        context.recorder().onLoaded(groupId, saved.header().epoch(), saved.members().size(), nowMs);
+        context.recorder().onLoaded(groupId, saved.header().epoch(), saved.members().size());
         var group =
                 StreamsGroup.restored(
                         saved, partitionCounts(image), settings(groupId, image), nowMs);

@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,11 @@ public final class FetchItem {
 
     Partition partition() {
         return partition;
+    }
+
+    /// Returns null if this node cannot serve the partition.
+    public @Nullable Uuid topicId() {
+        return partition == null ? null : partition.topicId();
     }
 
     /// Allows a follower to serve the fetch (KIP-392).

@@ -129,6 +129,7 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.GROUPS, new GroupsRequest(FIRST_PAGE, null, null, null)),
                     new Sample<>(ApiRoutes.GROUP, new GroupRequest(GROUP)),
                     new Sample<>(ApiRoutes.GROUP_OFFSETS, new GroupListRequest(GROUP, FIRST_PAGE)),
+                    new Sample<>(ApiRoutes.LAG_EXPLANATION, new GroupRequest(GROUP)),
                     new Sample<>(ApiRoutes.REBALANCES, new GroupListRequest(GROUP, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.OFFSET_HISTORY, new GroupListRequest(GROUP, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.DEAD_LETTERS, new DeadLettersRequest(GROUP, true, null)),

@@ -19,62 +19,17 @@ import {
   tabs,
   unavailableNotice,
 } from "../ui/parts.js";
-import { dataTable, serverList } from "../ui/table.js";
+import { dataTable } from "../ui/table.js";
 import { ago, escaped, mono, muted, text, topicLink } from "../ui/text.js";
 import { DeadLetters } from "./dead-letters.js";
 import { DeleteGroupDialog, ResetOffsetsDialog } from "./group-dialogs.js";
-import { lagCell, lagTime, stateBadge } from "./groups.js";
+import { Lag } from "./group-lag.js";
+import { lagTime, stateBadge } from "./groups.js";
 
 /** @typedef {{group: Api.GroupDetail}} TabProps */
 
 const MEMBERS_MAX = 500;
 const ORDERLY_CAUSES = ["joined", "left"];
-
-/** @param {Api.ShareProgress | null} share */
-function oldestRecord(share) {
-  if (!share?.oldestState) {
-    return text(null);
-  }
-  return div(
-    "badges",
-    share.stalledMs > 0 && badge(`Stalled for ${duration(share.stalledMs)}`, "critical"),
-    span(null, `${words(share.oldestState)}, delivery ${share.oldestDeliveryCount}`),
-    share.oldestMember && mono(share.oldestMember),
-    share.deadLetterError && text(share.deadLetterError),
-  );
-}
-
-/** @type {import("../ui/table.js").Column<Api.GroupOffset>[]} */
-const CONSUMER_COLUMNS = [
-  { label: "Committed", sort: "offset", style: "number optional", cell: (each) => count(each.offset) },
-  { label: "End offset", sort: "endOffset", style: "number optional", cell: (each) => count(each.endOffset) },
-  { label: "Last commit", sort: "committedAtMs", style: "number optional", cell: (each) => ago(each.committedAtMs) },
-  { label: "Time lag", sort: "lagSeconds", style: "number", cell: (each) => lagTime(each.lagSeconds) },
-];
-
-/** @type {import("../ui/table.js").Column<Api.GroupOffset>[]} */
-const SHARE_COLUMNS = [
-  { label: "Start offset", sort: "offset", style: "number optional", cell: (each) => count(each.offset) },
-  { label: "Acquired", style: "number", cell: (each) => count(each.share?.acquired ?? null) },
-  { label: "To redeliver", style: "number optional", cell: (each) => count(each.share?.awaitingRedelivery ?? null) },
-  { label: "Oldest record", style: "optional", cell: (each) => oldestRecord(each.share) },
-];
-
-/** @param {TabProps} props */
-function Lag({ group: { summary } }) {
-  return serverList("GET /groups/{group}/offsets", {
-    name: "partitions",
-    request: { group: summary.id },
-    columns: [
-      { label: "Topic", sort: "topic", cell: (each) => topicLink(each.topic) },
-      { label: "Partition", sort: "partition", style: "number", cell: (each) => each.partition },
-      ...(summary.type === "share" ? SHARE_COLUMNS : CONSUMER_COLUMNS),
-      { label: "Lag", sort: "lagRecords", style: "number", cell: lagCell },
-    ],
-    empty: emptyState("The group has no offsets"),
-    command: moldau("groups describe", [summary.id]),
-  });
-}
 
 /** @param {TabProps} props */
 function Members({ group: { summary, members } }) {
@@ -150,10 +105,7 @@ function Rebalances({ group: { summary } }) {
     sort: "atMs",
     descending: true,
   });
-  const none = emptyState(
-    "No rebalances",
-    p(null, "A coordinator keeps the rebalances that it has seen since its start."),
-  );
+  const none = emptyState("No rebalances", p(null, "The cluster keeps the last 100 rebalances of a group."));
   return div(
     "card list",
     errorNotice(error),
@@ -279,7 +231,7 @@ export function GroupScreen({ group: id, tab }) {
     group &&
     div(
       "badges",
-      stateBadge(group.summary.state),
+      stateBadge(group.summary),
       `${words(group.summary.type)} group`,
       group.assignor && span(null, "· assignor ", text(group.assignor)),
     );

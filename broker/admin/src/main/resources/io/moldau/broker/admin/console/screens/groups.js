@@ -10,11 +10,18 @@ import { groupLink, muted } from "../ui/text.js";
 const TYPES = ["classic", "consumer", "share", "streams"];
 const STATES = ["Stable", "Empty", "PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling", "NotReady"];
 
-/** @param {string} state */
-export function stateBadge(state) {
+/**
+ * Kafka's state says only whether the group is rebalancing, so its progress stands beside it.
+ * @param {Api.GroupSummary} group
+ */
+export function stateBadge({ state, progress }) {
   /** @type {Record<string, import("../ui/parts.js").Tone>} */
   const tones = { Stable: "ok", Empty: "neutral", Dead: "neutral", Unknown: "critical" };
-  return badge(state, tones[state] ?? "warning");
+  /** @type {Record<string, import("../ui/parts.js").Tone>} */
+  const progressTones = { stuck: "critical", behind: "warning" };
+  return progress
+    ? span("badges", badge(state), badge(words(progress), progressTones[progress] ?? "info"))
+    : badge(state, tones[state] ?? "warning");
 }
 
 /** @param {number | null} seconds */
@@ -39,7 +46,7 @@ export function lagCell({ lagRecords }, page) {
 export const GROUP_COLUMNS = [
   { label: "Group", sort: "id", style: "wide", cell: (group) => groupLink(group.id) },
   { label: "Type", sort: "type", style: "optional", cell: (group) => muted(words(group.type)) },
-  { label: "State", sort: "state", cell: (group) => stateBadge(group.state) },
+  { label: "State", sort: "state", cell: (group) => stateBadge(group) },
   { label: "Members", sort: "members", style: "number optional", cell: (group) => count(group.members) },
   { label: "Topics", sort: "topics", style: "number optional", cell: (group) => count(group.topics) },
   { label: "Time lag", sort: "lagSeconds", style: "number optional", cell: (group) => lagTime(group.lagSeconds) },

@@ -1,0 +1,112 @@
+package io.moldau.broker.admin.lag;
+
+import io.moldau.broker.admin.cluster.NodeQueries.EarlierOffsets;
+import io.moldau.broker.admin.cluster.NodeQueries.Fetcher;
+import io.moldau.broker.admin.model.GroupModel.GroupMember;
+import io.moldau.broker.admin.model.GroupModel.GroupOffset;
+import io.moldau.broker.traffic.LagHistory;
+import io.moldau.broker.traffic.LagTrend;
+import java.util.Objects;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// What is known of a group on one partition.
+///
+/// @param offset null if the group has committed none
+/// @param log null if the leader is unavailable
+/// @param owner for a share group, one of them
+/// @param fetcher the connection that has the owner's host and client id
+/// @param transaction the oldest that is open on the partition
+@NullMarked
+public record PartitionFacts(
+        TopicPartition name,
+        @Nullable GroupOffset offset,
+        @Nullable Log log,
+        @Nullable EarlierOffsets earlier,
+        @Nullable GroupMember owner,
+        @Nullable Fetcher fetcher,
+        @Nullable Transaction transaction) {
+
+    /// @param stable the last stable offset
+    /// @param end the high watermark
+    public record Log(long start, long stable, long end) {}
+
+    /// @param id null if the user may not describe it
+    public record Transaction(@Nullable String id, long ageMs, long timeoutMs) {}
+
+    /// Without an offset, returns all records of the partition.
+    long lag() {
+        if (offset == null) {
+            return log == null ? 0 : log.end() - log.start();
+        }
+        return Objects.requireNonNullElse(offset.lagRecords(), 0L);
+    }
+
+    boolean isUnavailable() {
+        return log == null || (offset != null && offset.lagRecords() == null);
+    }
+
+    /// A share partition has no end offset; see `GroupReporter.shareLag`.
+    private long end(GroupOffset committed) {
+        return Objects.requireNonNullElse(committed.endOffset(), committed.offset() + lag());
+    }
+
+    LagTrend trend() {
+        if (offset == null) {
+            return LagTrend.UNKNOWN;
+        }
+        var then =
+                earlier == null
+                        ? null
+                        : new LagHistory.Offsets(0, earlier.committed(), earlier.end());
+        return LagTrend.of(
+                offset.offset(), end(offset), lag(), then, earlier == null ? 0 : earlier.ageMs());
+    }
+
+    /// Returns true if records have been unread for the whole window.
+    boolean isLate() {
+        return trend() != LagTrend.CURRENT && trend() != LagTrend.UNKNOWN;
+    }
+
+    boolean hasAdvanced() {
+        return offset != null && earlier != null && offset.offset() > earlier.committed();
+    }
+
+    /// Returns true if the next unread record is the first of an open transaction.
+    boolean waitsForTransaction() {
+        if (log == null || log.stable() == log.end()) {
+            return false;
+        }
+        return offset == null
+                ? fetcher != null && fetcher.readCommitted()
+                : end(offset) - lag() == log.stable()
+                        && (fetcher == null || fetcher.readCommitted() || offset.share() != null);
+    }
+
+    @Nullable Double writtenPerSecond() {
+        return offset == null || earlier == null || isUnavailable()
+                ? null
+                : rate(end(offset) - earlier.end(), earlier);
+    }
+
+    @Nullable Double readPerSecond() {
+        return offset == null || earlier == null
+                ? null
+                : rate(offset.offset() - earlier.committed(), earlier);
+    }
+
+    private static Double rate(long offsets, EarlierOffsets since) {
+        return Math.max(0, offsets) * 1000.0 / since.ageMs();
+    }
+
+    /// Is empty without an owner.
+    String ownerId() {
+        return owner == null ? "" : owner.memberId();
+    }
+
+    /// Returns a member's IP address without the slash of Kafka's protocol.
+    public static String hostOf(GroupMember member) {
+        return member.host().substring(member.host().indexOf('/') + 1);
+    }
+}

@@ -1,0 +1,122 @@
+package io.moldau.cli.admin;
+
+import io.moldau.broker.admin.model.LagModel.LagExplanation;
+import io.moldau.broker.admin.model.LagModel.LagFinding;
+import io.moldau.broker.admin.model.LagModel.LagSample;
+import io.moldau.broker.admin.model.LagModel.PartitionLag;
+import io.moldau.broker.text.ControlCharacters;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.endpoint.Diagnostics;
+import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
+import io.moldau.env.UnitFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Prints why a group lags.
+@NullMarked
+record LagReport(LagExplanation lag) {
+    private static final int PARTITIONS_SHOWN = 20;
+    private static final List<Long> AGES_MS =
+            List.of(1_800_000L, 900_000L, 300_000L, 120_000L, 60_000L, 30_000L, 0L);
+
+    /// Prints the first problem, if the admin API reports one.
+    static void printProblem(Diagnostics diagnostics, String group, CliSession session)
+            throws Exception {
+        LagFinding verdict;
+        try {
+            verdict = diagnostics.lag(group).findings().getFirst();
+        } catch (CliException | ExecutionException _) {
+            return; // The cluster may run Kafka or an earlier version.
+        }
+        if (verdict.problem()) {
+            session.out()
+                    .println(
+                            session.red(verdict.title() + ".")
+                                    + " Run 'moldau groups explain %s'."
+                                            .formatted(Words.shellQuote(Table.printable(group))));
+        }
+    }
+
+    void print(CliSession session) {
+        var out = session.out();
+        for (var finding : lag.findings()) {
+            out.println(
+                    session.bold(
+                            finding.problem() ? session.red(finding.title()) : finding.title()));
+            out.println("  " + ControlCharacters.replace(finding.message()));
+            if (!finding.advice().isEmpty()) {
+                out.println("  " + ControlCharacters.replace(finding.advice()));
+            }
+            out.println();
+        }
+        var samples = selectSamples();
+        if (samples.size() > 1) {
+            out.println(session.bold("Lag over time"));
+            long largest =
+                    Math.max(1, samples.stream().mapToLong(LagSample::records).max().orElse(0));
+            for (var sample : samples) {
+                var age = UnitFormat.duration((lag.nowMs() - sample.atMs()) / 1000 * 1000);
+                var bar = "#".repeat((int) Math.ceil(30.0 * sample.records() / largest));
+                out.println(
+                        String.format(
+                                        Locale.ROOT,
+                                        "  %8s ago  %,13d  %s%s",
+                                        age,
+                                        sample.records(),
+                                        bar,
+                                        sample.complete() ? "" : " (some partitions)")
+                                .stripTrailing());
+            }
+            out.println();
+        }
+        if (!lag.partitions().isEmpty()) {
+            out.print(partitions().asText(session::bold));
+            if (lag.partitionCount() > PARTITIONS_SHOWN) {
+                out.println(
+                        "and %s with less lag"
+                                .formatted(
+                                        Words.count(
+                                                lag.partitionCount() - PARTITIONS_SHOWN,
+                                                "partition")));
+            }
+            out.println();
+        }
+    }
+
+    /// Returns the oldest sample, and the latest one at or before each of a few times.
+    private List<LagSample> selectSamples() {
+        var selected = new LinkedHashSet<LagSample>();
+        lag.samples().stream().findFirst().ifPresent(selected::add);
+        for (long ageMs : AGES_MS) {
+            lag.samples().reversed().stream()
+                    .filter(each -> each.atMs() <= lag.nowMs() - ageMs)
+                    .findFirst()
+                    .ifPresent(selected::add);
+        }
+        return List.copyOf(selected);
+    }
+
+    private Table partitions() {
+        return Table.of(lag.partitions().stream().limit(PARTITIONS_SHOWN).toList())
+                .column("topic", PartitionLag::topic)
+                .column("partition", PartitionLag::partition)
+                .column("lag", PartitionLag::lagRecords)
+                .column("lagSeconds", each -> rounded(each.lagSeconds()))
+                .column("written/s", each -> rounded(each.writtenPerSecond()))
+                .column("read/s", each -> rounded(each.readPerSecond()))
+                .column("client", PartitionLag::clientId)
+                .column("host", PartitionLag::host)
+                .column("cause", PartitionLag::cause)
+                .build();
+    }
+
+    private static @Nullable Long rounded(@Nullable Double value) {
+        return value == null ? null : Long.valueOf((long) Math.ceil(value));
+    }
+}

@@ -1,0 +1,19 @@
+package io.moldau.broker.net;
+
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.NullMarked;
+
+/// A snapshot of a connection that has fetched records.
+///
+/// @param host its IP address
+/// @param topicId one of the topics of its last fetch
+/// @param idleMs the time since that fetch arrived
+/// @param throttleTimeMs the length of its pauses if they take most of its time, otherwise 0
+@NullMarked
+public record FetchingClient(
+        String clientId,
+        String host,
+        Uuid topicId,
+        boolean readCommitted,
+        long idleMs,
+        long throttleTimeMs) {}
