@@ -64,6 +64,8 @@ import java.util.zip.ZipInputStream;
 ///   topics.
 /// - `level-18` (killed) has the same records. Its snapshot has schemas in each format, one with a
 ///   reference. The metadata log adds a version and a setting, and permanently deletes the id 6.
+/// - `level-19` (killed) has the same records. The rebalances of the client `anne` in the group
+///   `readers` are in the snapshot, which `moldau recover` wrote, and those of `bert` in the log.
 public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 

@@ -370,7 +370,16 @@ class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"level-13", "level-14", "level-15", "level-16", "level-17", "level-18"})
+    @ValueSource(
+            strings = {
+                "level-13",
+                "level-14",
+                "level-15",
+                "level-16",
+                "level-17",
+                "level-18",
+                "level-19"
+            })
     @Tag(Tier.FULL)
     void opensADirectoryOfALaterLevel(String name) throws Exception {
         try (var broker = BrokerProcess.start(launchOn(name))) {
@@ -447,6 +456,24 @@ class ReleasedDataIT {
                                     "--format",
                                     "json"))
                     .containsPattern("\"id\": ?7\\b");
+        }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void restoresRebalancesFromTheSnapshotAndTheLog() throws Exception {
+        try (var broker = BrokerProcess.start(launchOn("level-19"))) {
+            var result =
+                    CliInvocation.run("groups", "explain", "readers", "-b", broker.bootstrap());
+
+            assertThat(result.output())
+                    .containsSubsequence(
+                            "client anne",
+                            "joined",
+                            "client anne",
+                            "left",
+                            "client bert",
+                            "joined");
         }
     }
 
