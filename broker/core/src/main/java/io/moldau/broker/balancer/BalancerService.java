@@ -16,6 +16,7 @@ import io.moldau.proto.balancer.DescribeRequest;
 import io.moldau.proto.balancer.Load;
 import io.moldau.proto.balancer.LoadRequest;
 import io.moldau.quorum.MetadataQuorum;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -97,6 +98,17 @@ public final class BalancerService implements AutoCloseable {
                 .thenApply(status ->
                         status.orElseThrow(Status.FAILED_PRECONDITION::asRuntimeException))
                 .orTimeout(DESCRIBE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /// Asks a node for the space above `disk.min.free.bytes` on each file system that accepts
+    /// replicas.
+    public CompletableFuture<List<Long>> freeBytesOf(int id) {
+        return loadOf(id)
+                .thenApply(load ->
+                        load.disks().stream()
+                                .filter(disk -> disk.capacityBytes() > 0)
+                                .map(NodeLoad.Disk::freeBytes)
+                                .toList());
     }
 
     private CompletableFuture<NodeLoad> loadOf(int id) {

@@ -3,6 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.env.Clock;
 import io.moldau.env.ExponentialBackoff;
+import io.moldau.env.FreeSpace;
 import io.moldau.env.Tasks;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.directory.FutureLog;
@@ -269,10 +270,13 @@ final class LogDirMove {
         if (!target.problem().isEmpty()) {
             throw failure(target.problem());
         }
-        if (target.freeBytes() - bytes < target.thresholds().low()) {
-            throw failure(
-                    "the disk of %s has %s MB free, too little for another %s MB"
-                            .formatted(target, target.freeBytes() >> 20, bytes >> 20));
+        var shortage =
+                new FreeSpace(
+                                "the disk of " + target,
+                                target.freeBytes() - target.thresholds().low())
+                        .shortage(bytes);
+        if (shortage.isPresent()) {
+            throw failure("apart from disk.min.free.bytes, " + shortage.get());
         }
     }
 

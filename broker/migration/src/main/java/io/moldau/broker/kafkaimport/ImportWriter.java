@@ -4,7 +4,7 @@ import io.moldau.broker.config.NodeDirectories;
 import io.moldau.broker.kafkaimport.KafkaPartition.SourceFile;
 import io.moldau.env.Disk;
 import io.moldau.env.DurableFiles;
-import io.moldau.env.UnitFormat;
+import io.moldau.env.FreeSpace;
 import io.moldau.log.directory.LogDirectoryWriter;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.metadata.codec.ImportFileCodec;
@@ -86,15 +86,14 @@ public final class ImportWriter {
         }
         for (var target : copied.entrySet()) {
             long usable = stores.get(target.getKey()).getUsableSpace();
+            var shortage = new FreeSpace("its disk", usable).shortage(target.getValue());
             // Repeating an import frees the space of its earlier copies.
-            if (target.getValue() > usable && !PendingImport.isMarked(target.getKey())) {
+            if (shortage.isPresent() && !PendingImport.isMarked(target.getKey())) {
                 plan.findings()
                         .reject(
                                 "directory " + target.getKey(),
-                                "%s must be copied, but only %s is free: free some space, or choose another directory"
-                                        .formatted(
-                                                UnitFormat.size(target.getValue()),
-                                                UnitFormat.size(usable)));
+                                shortage.get()
+                                        + " for copies: free some space, or choose another directory");
             }
         }
         return new Totals(linked, copied.values().stream().mapToLong(Long::longValue).sum());

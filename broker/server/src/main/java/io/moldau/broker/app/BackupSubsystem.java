@@ -22,6 +22,8 @@ import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.proto.backup.BackupCall;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,8 @@ record BackupSubsystem(
             NodeContext node,
             StorageSubsystem storage,
             @Nullable StoreOwner owner,
-            OtherStores others) {
+            OtherStores others,
+            IntFunction<CompletableFuture<List<Long>>> freeBytes) {
         var config = node.config();
         var settings = node.settings();
         var options =
@@ -73,6 +76,7 @@ record BackupSubsystem(
                         url -> paced.apply(others.at(url)),
                         () -> KeyRing.read(BackupSetup.keyFile(config)),
                         overrides -> settings.current().topic(overrides),
+                        freeBytes,
                         options,
                         node.transferPool("backup-transfer", UPLOADS + DOWNLOADS),
                         node.storePool("backup-control", CONTROL_THREADS),

@@ -81,6 +81,7 @@ public final class BrokerNode implements AutoCloseable {
     private Optional<String> registryUrl = Optional.empty();
     private AccessPlugins accessPlugins;
     private AuditSubsystem audit;
+    private BalancerSubsystem balancer;
     private @Nullable BackupSubsystem backups;
     private @Nullable ClusterRestore restore;
     private CoordinatorTopic groupsTopic;
@@ -197,7 +198,7 @@ public final class BrokerNode implements AutoCloseable {
         add(new LinkSubsystem(node, replicas, shared.metadata()));
         var shareGroups =
                 add(ShareSubsystem.open(node, coordinators, shared, access.readableTopics()));
-        add(BalancerSubsystem.open(node, storage));
+        balancer = add(BalancerSubsystem.open(node, storage));
         add(new OffsetsTopicSubsystem(node, replicas));
 
         var router =
@@ -292,7 +293,11 @@ public final class BrokerNode implements AutoCloseable {
         backups =
                 add(
                         BackupSubsystem.open(
-                                node, storage, tiering == null ? null : tiering.owner(), others));
+                                node,
+                                storage,
+                                tiering == null ? null : tiering.owner(),
+                                others,
+                                id -> balancer.service().freeBytesOf(id)));
         return tiering == null ? null : tiering.status()::snapshot;
     }
 

@@ -4,6 +4,7 @@ import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.RestoreTarget;
 import io.moldau.broker.app.backup.BackupReports;
 import io.moldau.broker.app.backup.BackupSetup;
+import io.moldau.broker.app.backup.LocalSpace;
 import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.broker.app.backup.RestoreStage;
 import io.moldau.broker.app.exit.ExitReason;
@@ -12,6 +13,7 @@ import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.restore.ContentPlan;
 import io.moldau.broker.backup.restore.RestoreChoices;
+import io.moldau.broker.backup.restore.SpaceCheck;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.SettingSources;
@@ -113,6 +115,14 @@ public final class RestoreCommand extends StartCommand {
                 ContentPlan plan;
                 try {
                     plan = check(options, config, target);
+                    // The directories of a failed attempt have records that the node deletes first.
+                    if (config.role() != NodeRole.CONTROLLER && target.clusterId().isEmpty()) {
+                        SpaceCheck.ofNewNode(
+                                LocalSpace.of(config),
+                                plan,
+                                options.replicationFactor(),
+                                brokersMax(options, config));
+                    }
                 } catch (IOException e) {
                     throw StoreOptions.failure(url, e);
                 }
@@ -177,8 +187,12 @@ public final class RestoreCommand extends StartCommand {
         return plan;
     }
 
+    private static int brokersMax(RestoreOptions options, BrokerConfig config) {
+        return Math.max(config.cluster().join().size() + 1, options.brokersMin());
+    }
+
     private static void checkReplicationFactor(RestoreOptions options, BrokerConfig config) {
-        int brokersMax = Math.max(config.cluster().join().size() + 1, options.brokersMin());
+        int brokersMax = brokersMax(options, config);
         if (options.replicationFactor() > brokersMax) {
             throw CliException.usage(
                     "--replication-factor is %s, but the restore would wait for at most %s. Lower it, or name the other nodes with --join."

@@ -9,6 +9,7 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.dev.cluster.RevertOnExit;
 import io.moldau.cli.text.Table;
+import io.moldau.env.FreeSpace;
 import io.moldau.env.UnitFormat;
 import io.moldau.metadata.tier.TieredLogs;
 import java.io.IOException;
@@ -79,6 +80,7 @@ final class DownloadCommand extends StoreCommand {
                         asJson() ? "sizeBytes" : "size",
                         "path");
         try {
+            checkSpace(store, logs);
             var staging =
                     Files.createTempDirectory(
                             Files.createDirectories(target).toAbsolutePath(), ".moldau-download-");
@@ -93,6 +95,24 @@ final class DownloadCommand extends StoreCommand {
         }
         print(table, "");
         return isIncomplete ? ExitStatus.FAILURE : ExitStatus.OK;
+    }
+
+    private void checkSpace(ObjectStore store, List<StoredLog> logs) throws IOException {
+        long bytes = 0;
+        for (var log : logs) {
+            try {
+                bytes += TieredLogs.sizeBytes(log.discover(store));
+            } catch (IOException _) {
+                // The partition's download reports the failure, or skips the damage.
+            }
+        }
+        long free = Files.getFileStore(FreeSpace.existingAncestor(target)).getUsableSpace();
+        var shortage = new FreeSpace(target.toString(), free).shortage(bytes);
+        if (shortage.isPresent()) {
+            throw CliException.failure(
+                    "Nothing was downloaded, because %s. Choose another directory, or select fewer partitions with --partition."
+                            .formatted(shortage.get()));
+        }
     }
 
     private List<StoredLog> select(List<StoredLog> ofTopic) {

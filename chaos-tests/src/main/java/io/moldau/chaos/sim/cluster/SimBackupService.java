@@ -22,8 +22,10 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +81,7 @@ public final class SimBackupService {
                         _ -> new Store(source, null),
                         BackupScenario::keys,
                         logConfigs,
+                        _ -> CompletableFuture.completedFuture(List.of(Long.MAX_VALUE)),
                         BackupScenario.options(context),
                         task -> schedule(() -> node.deliver(incarnation, () -> run(task))),
                         this::runOffShard,

@@ -238,12 +238,9 @@ public final class ContentPlanner {
                         .setFirstTimestampMs(span.knownFirstTimeMs())
                         .setTieredBytes(TieredLogs.sizeBytes(partition.getTier()))
                         .addAllSkipped(objects.skipped());
-        log.setSizeBytes(
-                (partition.hasTier() ? objects.pieces() : objects.all())
-                        .stream()
-                                .filter(extent -> extent.startOffset() < span.endOffset())
-                                .mapToLong(LogObjects.Extent::sizeBytes)
-                                .sum());
+        for (var extent : partition.hasTier() ? objects.pieces() : objects.all()) {
+            log.setSizeBytes(log.getSizeBytes() + extent.sizeBytesBelow(span.endOffset()));
+        }
         if (!objects.skipped().isEmpty()) {
             warnings.add(
                     "The offsets %s of %s are left out. A transaction with records there is incomplete.%s"

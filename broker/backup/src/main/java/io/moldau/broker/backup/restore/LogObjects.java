@@ -38,7 +38,23 @@ final class LogObjects {
     ///
     /// @param startOffset not below that of the log
     record Extent(
-            long startOffset, long endOffset, long sizeBytes, long maxTimestampMs, Parts parts) {}
+            long startOffset, long endOffset, long sizeBytes, long maxTimestampMs, Parts parts) {
+
+        /// Returns the size of the parts that have offsets below this one.
+        long sizeBytesBelow(long offset) throws IOException {
+            if (offset <= startOffset || offset >= endOffset) {
+                return offset <= startOffset ? 0 : sizeBytes;
+            }
+            long bytes = 0;
+            for (var part : parts.read()) {
+                bytes += part.sizeBytes();
+                if (part.endOffset() >= offset) {
+                    break;
+                }
+            }
+            return bytes;
+        }
+    }
 
     private final BackupStore store;
     private final SegmentReader segments;

@@ -193,7 +193,7 @@ final class NodeRestore {
             if (isStaged(replica, plannedBytes.keySet())) {
                 doneBytes += log.sizeBytes();
             } else {
-                var directory = emptiest(plannedBytes);
+                var directory = emptiest(plannedBytes, log.sizeBytes());
                 plannedBytes.merge(directory, log.sizeBytes() + 1, Long::sum);
                 planned.add(
                         new StagedReplica(
@@ -251,12 +251,15 @@ final class NodeRestore {
         return isFound;
     }
 
-    private static DataDir emptiest(Map<DataDir, Long> plannedBytes) throws BackupException {
+    /// Returns the directory of whose free space the smallest share is planned with another
+    /// replica.
+    private static DataDir emptiest(Map<DataDir, Long> plannedBytes, long sizeBytes)
+            throws BackupException {
         return plannedBytes.keySet().stream()
                 .min(
                         Comparator.comparing(DataDir::isCordoned)
                                 .thenComparingDouble(directory ->
-                                        (plannedBytes.get(directory) + 1.0)
+                                        (plannedBytes.get(directory) + sizeBytes + 1.0)
                                                 / Math.max(1, directory.freeBytes())))
                 .orElseThrow(() ->
                         new BackupException(

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.ArrayList;
 import org.apache.kafka.common.Uuid;
 
 /// Assigns the partitions of a [ContentPlan] to the brokers of this cluster. Blocks.
@@ -101,7 +102,9 @@ public final class RestorePlanner {
             var schemas = SchemaRestore.commands(backup.metadata().image(), planned, planner.image);
             restore.setLoadsSchemas(!schemas.isEmpty() && !request.isWholeCluster());
         }
-        return new RestorePlan(restore.build(), content.logs(), content.warnings());
+        var warnings = new ArrayList<>(content.warnings());
+        SpaceCheck.ofNodes(context, planned, content.logs(), warnings);
+        return new RestorePlan(restore.build(), content.logs(), warnings);
     }
 
     /// A single topic gets a new ID, because the old one may still be in use or in the trash.
@@ -186,14 +189,17 @@ public final class RestorePlanner {
         }
     }
 
+    /// @param requested 0 for the replication factor in the backup
+    static int replicasOf(TopicImage source, int requested, int brokers) {
+        return requested > 0
+                ? requested
+                : Math.min(source.partitions().getFirst().targetReplicas().size(), brokers);
+    }
+
     private List<List<Integer>> assign(String name, Uuid id, TopicImage source)
             throws BackupException {
         int replicas =
-                request.replicationFactor() > 0
-                        ? request.replicationFactor()
-                        : Math.min(
-                                source.partitions().getFirst().targetReplicas().size(),
-                                image.brokers().size());
+                replicasOf(source, request.replicationFactor(), image.brokers().size());
         var create =
                 CreateTopic.withAutomaticPlacement(
                         name,

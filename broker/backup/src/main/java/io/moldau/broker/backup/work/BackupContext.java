@@ -18,10 +18,12 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.proto.backup.BackupChange;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// @param access null if `store` is
 /// @param otherStores returns the store with a URL. The owner closes it.
 /// @param logConfigs returns the effective settings of a topic with these overrides
+/// @param freeBytes asks a node how many bytes each of its file systems can take before producers
+///   are rejected; none if it has no directory for new replicas
 /// @param transfers runs the transfers of records. Its threads must never be interrupted, because
 ///   that would close segment files.
 /// @param control runs the other blocking calls
@@ -44,6 +48,7 @@ public record BackupContext(
         Function<String, ObjectStore> otherStores,
         KeyRing.Source keys,
         Function<Map<String, String>, LogConfig> logConfigs,
+        IntFunction<CompletableFuture<List<Long>>> freeBytes,
         BackupOptions options,
         Executor transfers,
         Executor control,

@@ -153,6 +153,7 @@ class BackupKeeperTest {
                         _ -> store.store(),
                         () -> KeyRing.of("0123456789abcdefghijklmnopqrstuvwxyzABCDEFG="),
                         _ -> LogConfig.defaults(),
+                        _ -> CompletableFuture.completedFuture(List.of()),
                         options,
                         Runnable::run,
                         Runnable::run,
