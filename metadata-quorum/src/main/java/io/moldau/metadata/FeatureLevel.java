@@ -136,7 +136,10 @@ public enum FeatureLevel {
     SCHEMA_REGISTRY(18),
 
     /// [RebalanceLog], and the command that adds to it.
-    REBALANCE_LOG(19);
+    REBALANCE_LOG(19),
+
+    /// A topic can be restored from a backup that an earlier cluster with the same ID has made.
+    UNLISTED_BACKUPS(19);
 
     /// The highest level that this build supports. It also supports all lower levels.
     public static final int NEWEST = 19;

@@ -5,6 +5,7 @@ import io.moldau.proto.backup.BackupState;
 import io.moldau.proto.backup.Damage;
 import io.moldau.proto.backup.Inheritance;
 import io.moldau.proto.backup.Restore;
+import io.moldau.proto.backup.Source;
 import io.moldau.proto.tiering.TieredLog;
 import java.util.Collections;
 import java.util.HashMap;
@@ -136,6 +137,13 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
             }
         }
         return suspendsDeletion();
+    }
+
+    /// Returns true if this cluster cannot have made, or deleted, a backup that has its ID. That is
+    /// the backup of an earlier cluster, as before a start with empty directories and a fixed ID.
+    public boolean isUnlisted(Source source) {
+        return !byNumber.containsKey(source.getNumber())
+                && (source.getNumber() > state.getLastNumber() || !source.getUrl().isEmpty());
     }
 
     /// Returns true if a restore of this cluster still reads the objects of its own backup.

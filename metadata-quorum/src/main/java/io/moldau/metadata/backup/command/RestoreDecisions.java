@@ -11,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.LoadRestoredMetadata;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.ImportDecisions;
 import io.moldau.metadata.decision.TopicDecisions;
@@ -58,16 +59,15 @@ public final class RestoreDecisions {
                     image);
         }
         var source = restore.getSource();
-        var own = backups.byNumber().get(source.getNumber());
         if (source.getClusterId().equals(image.clusterId())) {
             if (restore.getWholeCluster()) {
                 return invalid(
                         "The cluster has the ID of the backup's cluster, and would change that cluster's objects. Use new data directories, and do not set moldau.cluster.id.",
                         image);
             }
-            if (own == null || own.getState() != Backup.State.COMPLETE) {
-                return invalid(
-                        "The backup %s is being deleted.".formatted(source.getBackupId()), image);
+            var obstacle = obstacleToOwnSource(restore, backups);
+            if (obstacle != null) {
+                return invalid("The backup %s %s".formatted(source.getBackupId(), obstacle), image);
             }
         }
         var obstacle = obstacleTo(restore, image);
@@ -81,6 +81,22 @@ public final class RestoreDecisions {
                                                         .clearReports()
                                                         .clearPublished())),
                         image);
+    }
+
+    /// Returns why a backup with this cluster's ID cannot be read, as the rest of a sentence.
+    private static @Nullable String obstacleToOwnSource(Restore restore, Backups backups) {
+        if (backups.isUnlisted(restore.getSource())) {
+            return restore.getUnlisted()
+                    ? null
+                    : "is from an earlier cluster with this ID, and this feature level cannot restore it. Run 'moldau cluster upgrade finalize', or adopt it with 'moldau remote take-over'.";
+        }
+        var own = backups.byNumber().get(restore.getSource().getNumber());
+        return switch (own == null ? Backup.State.DELETING : own.getState()) {
+            case COMPLETE -> null;
+            case PUBLISHING -> "is not complete yet. Repeat the command.";
+            case DELETING, UNRECOGNIZED ->
+                    "is being deleted. 'moldau backup list' shows the others.";
+        };
     }
 
     /// Returns true if the cluster may be replaced by the content of a backup.

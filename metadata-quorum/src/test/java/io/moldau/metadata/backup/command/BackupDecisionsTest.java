@@ -285,6 +285,22 @@ class BackupDecisionsTest {
     }
 
     @Test
+    void aBackupOfAPredecessorIsRestoredOnlyByACommandThatSaysSo() {
+        assertThat(accepts(change().setBeginRestore(restoreOf(1)))).isFalse();
+        assertThat(accepts(change().setBeginRestore(restoreOf(1).setUnlisted(true)))).isTrue();
+    }
+
+    @Test
+    void aForgottenBackupIsNotTakenForThatOfAPredecessor() {
+        long number = complete();
+        apply(change().setDelete(number));
+        apply(change().setForget(number));
+
+        assertThat(accepts(change().setBeginRestore(restoreOf(number).setUnlisted(true))))
+                .isFalse();
+    }
+
+    @Test
     void aClusterIsNotRestoredFromItsOwnPrefix() {
         assertThat(accepts(change().setBeginRestore(restoreOf(complete()).setWholeCluster(true))))
                 .isFalse();

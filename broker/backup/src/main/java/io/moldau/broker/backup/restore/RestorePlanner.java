@@ -20,11 +20,11 @@ import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
 import io.moldau.proto.backup.Source;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.ArrayList;
 import org.apache.kafka.common.Uuid;
 
 /// Assigns the partitions of a [ContentPlan] to the brokers of this cluster. Blocks.
@@ -104,6 +104,15 @@ public final class RestorePlanner {
         }
         var warnings = new ArrayList<>(content.warnings());
         SpaceCheck.ofNodes(context, planned, content.logs(), warnings);
+        if (source.getClusterId().equals(planner.image.clusterId())
+                && planner.image.backups().isUnlisted(planned.getSource())
+                && planner.image.supports(FeatureLevel.UNLISTED_BACKUPS)) {
+            restore.setUnlisted(true);
+            if (request.url().isEmpty()) {
+                warnings.add(
+                        "The backup is from an earlier cluster with this ID, so this one makes no backups and uploads nothing. If that cluster no longer runs, 'moldau remote take-over' adopts its backups.");
+            }
+        }
         return new RestorePlan(restore.build(), content.logs(), warnings);
     }
 
@@ -198,8 +207,7 @@ public final class RestorePlanner {
 
     private List<List<Integer>> assign(String name, Uuid id, TopicImage source)
             throws BackupException {
-        int replicas =
-                replicasOf(source, request.replicationFactor(), image.brokers().size());
+        int replicas = replicasOf(source, request.replicationFactor(), image.brokers().size());
         var create =
                 CreateTopic.withAutomaticPlacement(
                         name,
