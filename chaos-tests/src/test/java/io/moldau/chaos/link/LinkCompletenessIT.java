@@ -490,10 +490,11 @@ class LinkCompletenessIT {
         }
         kafka.set(topic, limit, "1000"); // As if the record had aged during a pause.
 
-        var output = moldau.run("link reverse old");
+        var output = moldau.run(1, "link reverse old");
 
         assertThat(moldau.run(1, "link status old --wait")).contains("raise the topic's " + limit);
-        assertThat(output).contains(limit);
+        assertThat(output)
+                .contains("raise the topic's " + limit, "raise %s there".formatted(limit));
         kafka.set(topic, limit, "86400000");
         moldau.run("link resume old");
         moldau.run(FINISH);

@@ -34,7 +34,7 @@ class LinkUpgradeIT {
             moldau.produce("orders", "b", "c");
             moldau.deleteRecords("orders", 2);
 
-            var output = moldau.run("link reverse old");
+            var output = moldau.run(11, "link reverse old");
 
             assertThat(output).contains("moldau cluster upgrade finalize");
             moldau.awaitStatus("records were deleted.*moldau cluster upgrade finalize");

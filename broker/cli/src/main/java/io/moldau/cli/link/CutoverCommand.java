@@ -198,7 +198,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
     @Command(
             name = "reverse",
             description =
-                    "Write the new records and committed offsets of promoted topics back to the source, at the same offsets, so that clients can return to it.")
+                    "Write the new records and committed offsets of promoted topics back to the source, at the same offsets, so that clients can return to it. It waits until that has begun. The exit status is 1 if a topic fails, and 11 if the link is still trying.")
     static final class Reverse extends CutoverCommand {
         @Option(
                 names = "--finish",
@@ -219,6 +219,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
                             .addAllAccepted(accepted.subjects())
                             .addAllAcceptedNames(accepted.names())
                             .setTimeoutMs(timeoutMs());
+            var before = cluster.progress(name());
             var begun = cluster.send(request().setReverse(reverse));
             var topics = begun.getSelectedMap().keySet();
             var size = count(topics.size(), "topic");
@@ -228,6 +229,11 @@ abstract class CutoverCommand extends NamedLinkCommand {
                         topics,
                         await(cluster, begun));
             } else {
+                var failure = WriteBackStart.await(cluster, before.of(topics), timeoutMs());
+                if (failure.isPresent()) {
+                    begun.getNoticesList().forEach(notice -> printNotice("- " + notice));
+                    throw failure.get();
+                }
                 printResult(
                         "Writing %s back to the source. To return to it, run: moldau link reverse %s --finish"
                                 .formatted(size, name()),

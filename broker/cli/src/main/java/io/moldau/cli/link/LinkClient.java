@@ -46,7 +46,18 @@ final class LinkClient implements AutoCloseable {
     }
 
     LinkProgress progress(String link) throws InterruptedException {
-        var response = describe(link, true);
+        return progressIn(describe(link, true));
+    }
+
+    /// Describes a link when it has copied what its source has now, or after some time.
+    LinkResponse awaitCopies(String link) throws InterruptedException {
+        return sendRepeatable(
+                LinkRequest.newBuilder()
+                        .setLink(link)
+                        .setDescribe(DescribeRequest.newBuilder().setAwaitsCopies(true)));
+    }
+
+    static LinkProgress progressIn(LinkResponse response) {
         return new LinkProgress(
                 response.getLinks(0), response.getTopicsList(), response.getNowMs());
     }

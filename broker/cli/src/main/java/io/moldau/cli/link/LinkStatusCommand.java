@@ -8,12 +8,9 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
 import io.moldau.env.UnitFormat;
-import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -34,7 +31,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
     @Option(
             names = "--wait",
             description =
-                    "first wait until the link has caught up; fail if the link is paused or a topic fails")
+                    "first wait until the link has caught up with the records and committed offsets; fail if the link is paused or a topic fails")
     private boolean waits;
 
     @Override
@@ -46,10 +43,16 @@ final class LinkStatusCommand extends NamedLinkCommand {
             currentPolls = isCurrent(summary) ? currentPolls + 1 : 0;
             if (currentPolls >= CURRENT_POLLS_MIN
                     || (currentPolls > 0 && summary.percent() == 100)) {
-                break;
+                var response = cluster.awaitCopies(name());
+                summary = LinkClient.progressIn(response);
+                if (response.getWaitingFor().isEmpty()) {
+                    break;
+                }
+                progress.show("Waiting for " + response.getWaitingFor());
+            } else {
+                var problems = summary.problems();
+                progress.show(problems.isEmpty() ? progressOf(summary) : problems.getFirst());
             }
-            var problems = problemsOf(summary);
-            progress.show(problems.isEmpty() ? progressOf(summary) : problems.getFirst());
             Thread.sleep(POLL_INTERVAL);
             summary = cluster.progress(name());
         }
@@ -128,7 +131,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
         if (!summary.topics().isEmpty()) {
             out.print("\n" + tableOf(summary).asText(session()::bold));
         }
-        var problems = problemsOf(summary);
+        var problems = summary.problems();
         var notices = summary.notices();
         if (!problems.isEmpty() || !notices.isEmpty()) {
             out.println("");
@@ -149,7 +152,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
         status.put("lagSeconds", summary.lagSeconds());
         status.put("secondsLeft", summary.secondsLeft());
         status.put("topics", tableOf(summary).asObjects());
-        status.put("problems", problemsOf(summary));
+        status.put("problems", summary.problems());
         status.put("notices", summary.notices());
         printJson(status);
     }
@@ -164,29 +167,5 @@ final class LinkStatusCommand extends NamedLinkCommand {
                 .column("lagSeconds", topic -> all.of(topic).lagSeconds())
                 .column("lostRecords", LinkedTopic::getLostRecords)
                 .build();
-    }
-
-    private static List<String> problemsOf(LinkProgress summary) {
-        var problems = new ArrayList<String>();
-        if (!summary.link().getReport().getProblem().isEmpty()) {
-            problems.add(summary.link().getReport().getProblem() + ".");
-        }
-        summary.remainingFence().ifPresent(problems::add);
-
-        for (var topic : summary.topics()) {
-            if (!topic.getFailure().isEmpty()) {
-                problems.add(
-                        "%s: %s. %s"
-                                .formatted(topic.getName(), topic.getFailure(), remedyFor(topic)));
-            }
-        }
-        problems.addAll(summary.partitionProblems());
-        return problems;
-    }
-
-    private static String remedyFor(LinkedTopic topic) {
-        return Links.isCopy(topic)
-                ? "Delete the topic here to copy it again if the source still has it, or keep the copy with 'moldau link promote --force --topics'."
-                : "The topic still accepts writes here, and 'moldau link resume' checks it again.";
     }
 }

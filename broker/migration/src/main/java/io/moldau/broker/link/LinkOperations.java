@@ -7,6 +7,7 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.sync.AccessSync;
+import io.moldau.broker.link.sync.CatchUp;
 import io.moldau.broker.link.sync.SourceCheck;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.PartitionImage;
@@ -37,8 +38,11 @@ record LinkOperations(LinkContext link) {
         if (!link.name().isEmpty()) {
             link.requireLink();
         }
-        var image = link.image();
         var response = LinkResponse.newBuilder();
+        if (request.getAwaitsCopies()) {
+            response.setWaitingFor(CatchUp.await(link));
+        }
+        var image = link.image();
         for (var each : new TreeMap<>(image.links().links()).values()) {
             if (link.name().isEmpty() || link.name().equals(each.getName())) {
                 var shown = each.toBuilder().clearCopies();
@@ -120,7 +124,13 @@ record LinkOperations(LinkContext link) {
             checkConnection(current, connection, request.getReplaceClientConfig());
         }
 
+        var failed = link.topicNames(topic -> !topic.getFailure().isEmpty());
         link.apply(LinkChange.newBuilder().setAlter(request.toBuilder().setConnection(connection)));
+        if (!request.getPaused() && !failed.isEmpty()) {
+            response.addNotices(
+                    "These topics had failed, and may fail again: %s. 'moldau link status %s' shows the result of the retry."
+                            .formatted(summary(failed), link.name()));
+        }
         return response;
     }
 

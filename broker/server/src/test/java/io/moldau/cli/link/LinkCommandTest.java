@@ -422,7 +422,7 @@ class LinkCommandTest {
     void reverseStopsAtALateWriteAtAnOffsetThatCompactionHasRemovedHere() throws Exception {
         writeLateToACompactedSource();
 
-        target.run("link reverse old");
+        assertThat(target.failure("link reverse old")).contains("the logs differ from offset 1");
 
         target.awaitStatus("failed", "the logs differ from offset 1");
     }
@@ -516,9 +516,10 @@ class LinkCommandTest {
         source.produce("orders", "forgotten producer");
 
         // when
-        target.run("link reverse old");
+        var output = target.failure("link reverse old");
 
         // then
+        assertThat(output).contains("the logs differ from offset 1");
         target.awaitStatus("failed", "the logs differ from offset 1");
         assertThat(source.read("orders")).containsExactly("0=a", "1=forgotten producer");
         assertThat(target.failure("link reverse old --finish")).contains("have failed: orders");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.StartOptions;
 import io.moldau.cli.CommandResult;
+import io.moldau.metadata.link.Links;
 import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,6 +104,12 @@ public final class LinkNode implements AutoCloseable {
 
     void awaitStatus(String... expected) {
         eventually().untilAsserted(() -> assertThat(run("link status old")).contains(expected));
+    }
+
+    /// Returns the offset up to which the link has reported a topic as copied.
+    long reportedOffset(String topic) {
+        return Links.progressOf(nodes.node(number).image().links().topic(topic), 0)
+                .getCopiedOffset();
     }
 
     public void createTopic(String name, Map<String, String> configs) throws Exception {

@@ -8,6 +8,7 @@ import io.moldau.proto.link.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,6 +24,14 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
     /// Returns the progress of one of the topics.
     public LinkProgress of(LinkedTopic topic) {
         return new LinkProgress(link, List.of(topic), nowMs);
+    }
+
+    /// Returns the progress of the topics with these names.
+    public LinkProgress of(Set<String> names) {
+        return new LinkProgress(
+                link,
+                topics.stream().filter(topic -> names.contains(topic.getName())).toList(),
+                nowMs);
     }
 
     /// Returns the partitions whose records are due in the other cluster.
@@ -70,6 +79,31 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
                         partitions().stream().map(Progress::getProblem))
                 .filter(text -> !text.isEmpty())
                 .findFirst();
+    }
+
+    /// Returns sentences for everything that keeps the link from copying.
+    public List<String> problems() {
+        var problems = new ArrayList<String>();
+        if (!link.getReport().getProblem().isEmpty()) {
+            problems.add(link.getReport().getProblem() + ".");
+        }
+        remainingFence().ifPresent(problems::add);
+
+        for (var topic : topics) {
+            if (!topic.getFailure().isEmpty()) {
+                problems.add(
+                        "%s: %s. %s"
+                                .formatted(topic.getName(), topic.getFailure(), remedyFor(topic)));
+            }
+        }
+        problems.addAll(partitionProblems());
+        return problems;
+    }
+
+    private static String remedyFor(LinkedTopic topic) {
+        return Links.isCopy(topic)
+                ? "Delete the topic here to copy it again if the source still has it, or keep the copy with 'moldau link promote --force --topics'."
+                : "The topic still accepts writes here, and 'moldau link resume' checks it again.";
     }
 
     /// Returns what was left out or lost, and the progress of a cutover.
@@ -141,6 +175,14 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
     /// Returns the lag of the partitions that have reported.
     public long reportedLagRecords() {
         return partitions().stream().mapToLong(Links::lagOf).sum();
+    }
+
+    /// Returns the sum of the offsets up to which the partitions are in the other cluster.
+    public long copiedOffsets() {
+        return topics.stream()
+                .flatMap(topic -> topic.getProgressList().stream())
+                .mapToLong(Progress::getCopiedOffset)
+                .sum();
     }
 
     public @Nullable Long lagSeconds() {

@@ -85,7 +85,7 @@ public final class PartitionVerifier {
         if (data.errorCode() == Errors.NONE.code() && data.highWatermark() > latestEnd) {
             return differs(range, latestEnd, "only the source has a record");
         }
-        if (topic.getState() != LinkedTopic.State.PROMOTED || link.name().isEmpty()) {
+        if (topic.getState() == LinkedTopic.State.REVERSING || link.name().isEmpty()) {
             return range;
         }
         long copiedEnd =
@@ -93,8 +93,7 @@ public final class PartitionVerifier {
                         topic,
                         Links.progressOf(topic, partition.name().partition()).getCopiedOffset());
         var late =
-                source.logStart() > copiedEnd
-                        ? OptionalLong.of(copiedEnd)
+                topic.getState() == LinkedTopic.State.PROMOTED && source.logStart() > copiedEnd ? OptionalLong.of(copiedEnd)
                         : findLateWrite(copiedEnd, Long.MAX_VALUE);
         return late.isPresent() ? differs(range, late.getAsLong(), LATE_WRITE) : range;
     }

@@ -104,6 +104,30 @@ final class OffsetSync {
         return notices;
     }
 
+    /// Returns the positions that [#copyFromSource] would change.
+    List<UncopiedOffset> uncopied(SourceGroups groups) {
+        var uncopied = new ArrayList<>(new ShareOffsetSync(link, source, local).uncopied(groups));
+        for (var entry : groups.committed().entrySet()) {
+            var group = entry.getKey();
+            if (local.hasMembers(group)) {
+                continue;
+            }
+            for (var topic : changesOf(group, entry.getValue(), _ -> false).entrySet()) {
+                for (var commit : topic.getValue()) {
+                    var here =
+                            link.store().offsets().get(group, topic.getKey(), commit.partition());
+                    uncopied.add(
+                            new UncopiedOffset(
+                                    group,
+                                    new TopicPartition(topic.getKey(), commit.partition()),
+                                    here == null ? -1 : here.offset(),
+                                    commit.offset()));
+                }
+            }
+        }
+        return uncopied;
+    }
+
     /// A client's offset only advances, because its group may have moved already.
     ///
     /// @param needsRenewal selects the unchanged offsets to commit again

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -65,10 +66,9 @@ final class ShareOffsetSync {
         if (changes.isEmpty()) {
             return;
         }
-        if (group == null && image.hasGroup(id)) {
-            skip(id, "a group of another type has the same ID in this cluster");
-        } else if (group != null && !group.members().isEmpty()) {
-            skip(id, "the group has members in this cluster");
+        var obstacle = obstacleToCopy(id);
+        if (obstacle.isPresent()) {
+            skip(id, obstacle.get());
         } else {
             if (group == null) {
                 var empty = new ShareGroupChange(id, 0, List.of(), List.of(), List.of());
@@ -77,6 +77,37 @@ final class ShareOffsetSync {
             LinkContext.await(
                     link.submit(new AlterShareOffsets(id, changes, List.of(), ANY_COORDINATOR)));
         }
+    }
+
+    private Optional<String> obstacleToCopy(String id) {
+        var image = link.image();
+        var group = image.shareGroups().group(id);
+        if (group == null && image.hasGroup(id)) {
+            return Optional.of("a group of another type has the same ID in this cluster");
+        }
+        return group != null && !group.members().isEmpty()
+                ? Optional.of("the group has members in this cluster")
+                : Optional.empty();
+    }
+
+    /// Returns the start offsets that [#copyFromSource] would change.
+    List<UncopiedOffset> uncopied(SourceGroups groups) {
+        var uncopied = new ArrayList<UncopiedOffset>();
+        for (var group : groups.shareStarts().entrySet()) {
+            var id = group.getKey();
+            if (obstacleToCopy(id).isEmpty()) {
+                var here = local.shareStarts(id);
+                changesOf(group.getValue(), here, !local.isUsed(id))
+                        .forEach((partition, target) ->
+                                uncopied.add(
+                                        new UncopiedOffset(
+                                                id,
+                                                partition,
+                                                here.getOrDefault(partition, -1L),
+                                                target)));
+            }
+        }
+        return uncopied;
     }
 
     /// Returns what was left out.
