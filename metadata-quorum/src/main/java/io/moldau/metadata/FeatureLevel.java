@@ -139,7 +139,10 @@ public enum FeatureLevel {
     REBALANCE_LOG(19),
 
     /// A topic can be restored from a backup that an earlier cluster with the same ID has made.
-    UNLISTED_BACKUPS(19);
+    UNLISTED_BACKUPS(19),
+
+    /// The leaders of a promoted topic report where its copy has ended.
+    PROMOTED_ENDS(19);
 
     /// The highest level that this build supports. It also supports all lower levels.
     public static final int NEWEST = 19;

@@ -5,6 +5,7 @@ import static io.moldau.metadata.link.command.LinkDecisions.invalid;
 import static io.moldau.metadata.link.command.LinkDecisions.put;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.Outcome;
@@ -150,7 +151,7 @@ final class LinkedTopicDecisions {
         for (var entry : command.getEntriesList()) {
             var topic = find(entry.getTopicId(), image);
             if (topic != null
-                    && Links.isActive(topic)
+                    && acceptsReports(topic, image)
                     && isCurrent(topic, entry.getPartition(), entry.getLeaderEpoch(), image)) {
                 var builder = changed.computeIfAbsent(topic.getName(), _ -> topic.toBuilder());
                 while (builder.getProgressCount() <= entry.getPartition()) {
@@ -164,6 +165,12 @@ final class LinkedTopicDecisions {
             links = links.with(topic.build());
         }
         return changed.isEmpty() ? done(image) : put(links, image);
+    }
+
+    private static boolean acceptsReports(LinkedTopic topic, ClusterImage image) {
+        return Links.isActive(topic)
+                || (topic.getState() == State.PROMOTED
+                        && image.supports(FeatureLevel.PROMOTED_ENDS));
     }
 
     /// Starts the same new leader epoch in all partitions. That fences the copying, and separates

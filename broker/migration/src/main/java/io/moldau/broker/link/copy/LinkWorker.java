@@ -10,9 +10,11 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.HostPort;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.ReportProgress;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -52,10 +54,13 @@ public final class LinkWorker implements Runnable {
     private final LongAdder copiedBytes = new LongAdder();
     private final Map<TopicPartition, PartitionTask> tasks = new ConcurrentHashMap<>();
     private final Map<SessionKey, BrokerSession<?>> sessions = new HashMap<>();
+    private final PromotedEnds promotedEnds = new PromotedEnds();
+
     private @Nullable CopyContext context;
     private volatile @Nullable ClusterClient metadataClient;
     private boolean wasPaused;
     private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> endsReport = CompletableFuture.completedFuture(null);
     private long reportedAtMs;
 
     public LinkWorker(LinkContext link, ReplicaManager replicaManager) {
@@ -94,6 +99,9 @@ public final class LinkWorker implements Runnable {
             sessions.values().forEach(session -> session.signal.wake());
         }
         updateTasks(image);
+        if (endsReport.isDone() && image.supports(FeatureLevel.PROMOTED_ENDS)) {
+            endsReport = submit(promotedEndsIn(image));
+        }
         if (tasks.isEmpty()) {
             closeConnections();
             return;
@@ -146,6 +154,26 @@ public final class LinkWorker implements Runnable {
                 .filter(task -> !wanted.contains(task.name()))
                 .forEach(PartitionTask::cancel);
         tasks.values().removeIf(task -> isFinished(task) && !wanted.contains(task.name()));
+    }
+
+    private List<ReportProgress.Entry> promotedEndsIn(ClusterImage image) {
+        for (var topic : image.links().topics().values()) {
+            var local = image.topic(topic.getName());
+            if (local == null
+                    || !topic.getLink().equals(link.name())
+                    || topic.getState() != LinkedTopic.State.PROMOTED) {
+                continue;
+            }
+            for (int i = 0; i < local.partitions().size(); i++) {
+                int epoch = local.partitions().get(i).leaderEpoch();
+                if (local.partitions().get(i).leader() == replicaManager.nodeId()
+                        && replicaManager.findLeader(local.id(), i, epoch)
+                                instanceof PartitionLookup.Found(var partition)) {
+                    promotedEnds.add(topic, partition, epoch);
+                }
+            }
+        }
+        return promotedEnds.takeReports();
     }
 
     private static boolean isFinished(PartitionTask task) {
@@ -227,15 +255,17 @@ public final class LinkWorker implements Runnable {
                                 .build());
             }
         }
-        report =
-                CompletableFuture.allOf(
-                        entries.stream()
-                                .gather(Gatherers.windowFixed(REPORT_ENTRIES_MAX))
-                                .map(part -> ReportProgress.newBuilder().addAllEntries(part))
-                                .map(command ->
-                                        link.submit(
-                                                LinkChange.newBuilder().setReportProgress(command)))
-                                .toArray(CompletableFuture<?>[]::new));
+        report = submit(entries);
+    }
+
+    private CompletableFuture<?> submit(List<ReportProgress.Entry> entries) {
+        return CompletableFuture.allOf(
+                entries.stream()
+                        .gather(Gatherers.windowFixed(REPORT_ENTRIES_MAX))
+                        .map(part -> ReportProgress.newBuilder().addAllEntries(part))
+                        .map(command ->
+                                link.submit(LinkChange.newBuilder().setReportProgress(command)))
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     private void closeConnections() {

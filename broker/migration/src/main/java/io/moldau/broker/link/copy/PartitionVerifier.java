@@ -89,30 +89,19 @@ public final class PartitionVerifier {
             return range;
         }
         long copiedEnd =
-                copiedEnd(
+                PromotedEnds.find(
+                        log,
                         topic,
                         Links.progressOf(topic, partition.name().partition()).getCopiedOffset());
         var late =
-                topic.getState() == LinkedTopic.State.PROMOTED && source.logStart() > copiedEnd ? OptionalLong.of(copiedEnd)
+                topic.getState() == LinkedTopic.State.PROMOTED && source.logStart() > copiedEnd
+                        ? OptionalLong.of(copiedEnd)
                         : findLateWrite(copiedEnd, Long.MAX_VALUE);
         return late.isPresent() ? differs(range, late.getAsLong(), LATE_WRITE) : range;
     }
 
     private static VerifiedRange differs(VerifiedRange range, long offset, String difference) {
         return range.toBuilder().setToOffset(offset).setDifference(difference).build();
-    }
-
-    /// Returns the first offset from `reported` on that was not copied before the promotion.
-    ///
-    /// @param reported the last reported progress, which is exact unless the promotion was forced
-    long copiedEnd(LinkedTopic topic, long reported) throws IOException {
-        var batches = read(reported, 1).batches().iterator();
-        int epoch = topic.getPromotedEpoch();
-        if (!batches.hasNext() || batches.next().partitionLeaderEpoch() >= epoch) {
-            return reported;
-        }
-        var end = LocalBatches.endOfEpoch(log, epoch - 1);
-        return end.epoch() < 0 ? read(reported, 1).position().endOffset() : end.endOffset();
     }
 
     /// Returns the first offset in a range at which a client has written to the source. Comparing

@@ -195,7 +195,8 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
                 return false;
             }
             long compared = Math.min(to, range.getToOffset());
-            var late = verifier.findLateWrite(verifier.copiedEnd(each.task.topic, from), compared);
+            long copiedEnd = PromotedEnds.find(each.task.log, each.task.topic, from);
+            var late = verifier.findLateWrite(copiedEnd, compared);
             if (late.isPresent()) {
                 differs(each, late.getAsLong(), PartitionVerifier.LATE_WRITE);
                 return false;
