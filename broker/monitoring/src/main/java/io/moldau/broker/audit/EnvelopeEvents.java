@@ -9,6 +9,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.backup.BackupReply;
+import io.moldau.proto.backup.ExpiredRecords;
 import io.moldau.proto.backup.TopicRestore;
 import io.moldau.proto.balancer.BalancerChange;
 import io.moldau.proto.balancer.BalancerRequest;
@@ -156,6 +157,8 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                 event.with("topics", promote.getTopics())
                                         .with("force", promote.getForce())
                                         .with("fenceSource", promote.getFenceSource())
+                                        .with("idleMs", promote.getIdleMs())
+                                        .with("timeoutMs", promote.getTimeoutMs())
                                         .with("accepted", promote.getAcceptedList())
                                         .with("acceptedNames", promote.getAcceptedNamesList()));
             }
@@ -167,6 +170,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                         event ->
                                 event.with("topics", reverse.getTopics())
                                         .with("finish", reverse.getFinish())
+                                        .with("timeoutMs", reverse.getTimeoutMs())
                                         .with("accepted", reverse.getAcceptedList())
                                         .with("acceptedNames", reverse.getAcceptedNamesList()));
             }
@@ -236,6 +240,11 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                 .with("sourceTopic", restore.getTopic())
                 .with("backup", restore.getBackupId().isEmpty() ? null : restore.getBackupId())
                 .with("source", showsUrl ? restore.getUrl() : null)
+                .with(
+                        "sourceCluster",
+                        restore.getSourceClusterId().isEmpty()
+                                ? null
+                                : restore.getSourceClusterId())
                 .with("untilMs", restore.getUntilMs() > 0 ? restore.getUntilMs() : null)
                 .with(
                         "replicationFactor",
@@ -243,6 +252,12 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                 .with(
                         "skippedRanges",
                         restore.getSkippedRangesCount() > 0 ? restore.getSkippedRangesList() : null)
+                .with(
+                        "expired",
+                        restore.getExpired() == ExpiredRecords.EXPIRED_REJECT
+                                ? null
+                                : restore.getExpired().name())
+                .with("skipTieredCheck", restore.getSkipsTieredCheck() ? true : null)
                 .with("skipSchemas", restore.getSkipsSchemas() ? true : null)
                 .validateOnly(restore.getDryRun());
     }

@@ -129,7 +129,9 @@ public final class RecordBrowser {
                         "Node %s has no such stray of topic %s: it may have expired or been deleted."
                                 .formatted(request.node(), request.topic()));
             }
-            audit.with("stray", request.name()).with("records", page.lines().size());
+            audit.with("stray", request.name())
+                    .with("node", request.node())
+                    .with("records", page.lines().size());
             return page;
         });
     }
@@ -169,7 +171,8 @@ public final class RecordBrowser {
         audit.with("format", JsonType.nameOf(format))
                 .with("partition", request.query().partition())
                 .with("records", page.records().size())
-                .with("filtered", !selection.selector().selectsAll());
+                .with("filtered", !selection.selector().selectsAll())
+                .with("committedOnly", request.committedOnly() ? true : null);
         var headers = new HashMap<String, String>();
         // The name of a topic contains no character that needs quoting.
         headers.put(

@@ -45,7 +45,8 @@ public record RecordResender(Clock clock, ReadLimiter limiter) {
         var audit =
                 new RecordAudit(call, "ResendRecord", request.topic())
                         .with("fromPartition", request.partition())
-                        .with("fromOffset", request.offset());
+                        .with("fromOffset", request.offset())
+                        .with("verbatim", request.verbatim() ? true : null);
         return audit.record(() -> {
             var produced = audit.with(findAndSend(call, request));
             audit.with("toTopic", produced.topic());

@@ -120,12 +120,16 @@ class RecordAccessTest {
         post("audited/records", "{'value': {'text': 'secret', 'encoding': {'format': 'int32'}}}");
         post("audited/resend", "{'partition': 0, 'offset': '0'}");
         guest.send("GET", "/api/v1/topics/audited/export?format=csv&search=secret", "");
+        post("audited/resend", "{'partition': 0, 'offset': '0', 'verbatim': true}");
+        guest.send("GET", "/api/v1/topics/audited/export?format=csv&committedOnly=true", "");
 
         assertThat(log.next("request", "principal", "result", "name", "details"))
                 .containsExactly(
                         "ProduceRecord User:guest SUCCESS audited {partition:0,offset:0}",
                         "ProduceRecord User:guest FAILED audited",
                         "ResendRecord User:guest SUCCESS audited {fromPartition:0,fromOffset:0,partition:0,offset:1,toTopic:audited}",
-                        "ExportRecords User:guest SUCCESS audited {format:csv,records:2,filtered:true}");
+                        "ExportRecords User:guest SUCCESS audited {format:csv,records:2,filtered:true}",
+                        "ResendRecord User:guest SUCCESS audited {fromPartition:0,fromOffset:0,verbatim:true,partition:0,offset:2,toTopic:audited}",
+                        "ExportRecords User:guest SUCCESS audited {format:csv,records:3,filtered:false,committedOnly:true}");
     }
 }
