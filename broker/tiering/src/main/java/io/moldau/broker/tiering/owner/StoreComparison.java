@@ -8,7 +8,10 @@ import io.moldau.proto.backup.Backup;
 import io.moldau.proto.tiering.StoreSurvey;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
@@ -42,24 +45,44 @@ final class StoreComparison {
 
     private void compare(String name, TieredLog log) throws IOException {
         var reached = new HashSet<>(Set.of(log.getOldest().getStartOffset()));
-        reader.list(
-                log,
-                (key, _) -> {
-                    if (key.startOffset() >= log.getEndOffset()) {
-                        survey.setUnknownSegments(survey.getUnknownSegments() + 1);
-                    } else if (reached.contains(key.startOffset())
-                            && (key.endOffset() < log.getEndOffset()
-                                    || key.equals(SegmentKey.of(log.getNewest())))) {
-                        reached.add(key.endOffset());
-                    }
-                    return false;
-                });
+        for (var key : keysOf(log)) {
+            if (key.startOffset() >= log.getEndOffset()) {
+                survey.setUnknownSegments(survey.getUnknownSegments() + 1);
+            } else if (reached.contains(key.startOffset())
+                    && (key.endOffset() < log.getEndOffset()
+                            || key.equals(SegmentKey.of(log.getNewest())))) {
+                reached.add(key.endOffset());
+            }
+        }
         if (log.hasNewest() && !reached.contains(log.getEndOffset())) {
             survey.setDamagedPartitionCount(survey.getDamagedPartitionCount() + 1);
             if (survey.getDamagedPartitionsCount() < NAMES_MAX) {
                 survey.addDamagedPartitions(name);
             }
         }
+    }
+
+    /// Includes the segments that a restored topic still reads from its original in this store. A
+    /// cluster cannot copy them before it owns the store.
+    private List<SegmentKey> keysOf(TieredLog log) throws IOException {
+        var keys = new ArrayList<SegmentKey>();
+        reader.list(log, (key, _) -> !keys.add(key));
+        for (var inheritance : image.backups().state().getInheritancesList()) {
+            if (inheritance.getGeneration() == log.getGeneration()
+                    && inheritance.getSource().getUrl().isEmpty()) {
+                var prefix = inheritance.getSourcePrefix() + log.getPartition() + "/";
+                reader.store()
+                        .forEach(
+                                prefix,
+                                object ->
+                                        SegmentKey.parse(object.key().substring(prefix.length()))
+                                                .filter(key ->
+                                                        key.endOffset() <= log.getEndOffset())
+                                                .ifPresent(keys::add));
+            }
+        }
+        keys.sort(Comparator.comparingLong(SegmentKey::startOffset));
+        return keys;
     }
 
     private void compareBackups(NavigableSet<Long> manifests) {
