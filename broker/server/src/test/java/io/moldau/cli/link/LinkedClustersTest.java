@@ -87,9 +87,10 @@ class LinkedClustersTest {
             return nodes.node(NODES).image().partition(topic, 0);
         }
 
-        String minIsrOverride(String topic) {
+        String minIsr(String topic) throws Exception {
             var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-            return nodes.node(NODES).image().configs(resource).get(MIN_ISR);
+            var configs = clients.admin().describeConfigs(List.of(resource)).all().get();
+            return configs.get(resource).get(MIN_ISR).value();
         }
 
         void produce(String topic, String key, String value) throws Exception {
@@ -163,14 +164,14 @@ class LinkedClustersTest {
         target.clients.run("backup restore --topic three --as restored --replication-factor 2");
 
         // then
-        assertThat(target.minIsrOverride("restored")).isEqualTo("1");
-        assertThat(target.minIsrOverride("copied")).isEqualTo("1");
-        assertThat(target.minIsrOverride("chosen")).isEqualTo("2");
+        assertThat(target.minIsr("restored")).isEqualTo("1");
+        assertThat(target.minIsr("copied")).isEqualTo("1");
+        assertThat(target.minIsr("chosen")).isEqualTo("2");
         source.run("configs set topic copied segment.ms=123456");
         eventually()
                 .until(() ->
                         target.clients.run("configs describe topic copied").contains("123456"));
-        assertThat(target.minIsrOverride("copied")).isEqualTo("1");
+        assertThat(target.minIsr("copied")).isEqualTo("1");
     }
 
     /// Returns when no fetch is in flight: only a paused session reports a lag of the topic
