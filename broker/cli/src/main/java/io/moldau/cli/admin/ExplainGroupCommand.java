@@ -42,6 +42,9 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
     /// The interval at which `--follow` polls the coordinator.
     private static final long FOLLOW_INTERVAL_MS = 1_000;
 
+    /// After more, the verdict has left the screen.
+    private static final int REBALANCES_PER_SCREEN = 5;
+
     @Parameters(paramLabel = "GROUP", description = "group id")
     private String group;
 
@@ -66,9 +69,12 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
             printLag(diagnostics(admin).lag(group));
             return;
         }
+        String verdict = null;
         if (!follow && !asJson()) {
             try {
-                printLag(diagnostics(admin).lag(group));
+                var lag = diagnostics(admin).lag(group);
+                printLag(lag);
+                verdict = lag.findings().getFirst().title();
             } catch (CliException unavailable) {
                 printNotice("moldau: The lag is not explained. " + unavailable.getMessage());
             }
@@ -86,7 +92,12 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         } else if (asJson()) {
             printJson(rebalances.stream().map(ExplainGroupCommand::asObject).toList());
         } else {
+            printStatus(session().bold("Rebalances"));
             printRebalances(rebalances, node);
+        }
+        if (verdict != null && rebalances.size() > REBALANCES_PER_SCREEN) {
+            printStatus("");
+            printStatus(session().bold(verdict + ".") + " To see only the lag, add --lag.");
         }
     }
 
@@ -112,6 +123,7 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
             printJson(object);
         } else {
             report.explain(session());
+            printStatus(session().bold("Rebalances"));
             printRebalances(rebalances, node);
         }
     }

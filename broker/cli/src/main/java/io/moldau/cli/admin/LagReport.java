@@ -11,10 +11,12 @@ import io.moldau.cli.endpoint.Diagnostics;
 import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
 import io.moldau.env.UnitFormat;
-import java.util.LinkedHashSet;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record LagReport(LagExplanation lag) {
     private static final int PARTITIONS_SHOWN = 20;
-    private static final List<Long> AGES_MS =
-            List.of(1_800_000L, 900_000L, 300_000L, 120_000L, 60_000L, 30_000L, 0L);
+    private static final int SAMPLES_SHOWN = 10;
 
     /// Prints the first problem, if the admin API reports one.
     static void printProblem(Diagnostics diagnostics, String group, CliSession session)
@@ -89,17 +90,14 @@ record LagReport(LagExplanation lag) {
         }
     }
 
-    /// Returns the oldest sample, and the latest one at or before each of a few times.
+    /// Returns evenly spaced samples that end with the latest.
     private List<LagSample> selectSamples() {
-        var selected = new LinkedHashSet<LagSample>();
-        lag.samples().stream().findFirst().ifPresent(selected::add);
-        for (long ageMs : AGES_MS) {
-            lag.samples().reversed().stream()
-                    .filter(each -> each.atMs() <= lag.nowMs() - ageMs)
-                    .findFirst()
-                    .ifPresent(selected::add);
-        }
-        return List.copyOf(selected);
+        var all = lag.samples();
+        int step = Math.max(1, Math.ceilDiv(all.size(), SAMPLES_SHOWN));
+        return IntStream.iterate(all.size() - 1, index -> index >= 0, index -> index - step)
+                .mapToObj(all::get)
+                .toList()
+                .reversed();
     }
 
     private Table partitions() {
@@ -116,7 +114,10 @@ record LagReport(LagExplanation lag) {
                 .build();
     }
 
-    private static @Nullable Long rounded(@Nullable Double value) {
-        return value == null ? null : Long.valueOf((long) Math.ceil(value));
+    private static @Nullable BigDecimal rounded(@Nullable Double value) {
+        return value == null
+                ? null
+                : BigDecimal.valueOf(value)
+                        .setScale(value > 0 && value < 10 ? 1 : 0, RoundingMode.HALF_UP);
     }
 }

@@ -215,9 +215,9 @@ class LagVerdictTest {
     void aStuckGroupIsNotOnlyStable() {
         assertThat(run("groups list"))
                 .containsPattern("stuck_member .* Stable +stuck")
+                .containsPattern("no_member .* Empty +no_member")
                 .containsPattern("slow_member .* Stable +behind")
                 .containsPattern("none .* Stable +-");
-        assertThat(run("groups describe stuck_member"))
-                .contains("A member does not fetch or commit.");
+        assertThat(run("groups describe stuck_member")).contains("A member is stuck.");
     }
 }

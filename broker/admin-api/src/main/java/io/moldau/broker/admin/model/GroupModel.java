@@ -25,8 +25,8 @@ public final class GroupModel {
     /// @param topics the number of topics for which the group has offsets
     /// @param lagRecords null unless the lag of all partitions is known
     /// @param lagSeconds the age of the oldest unread record; null for a share group
-    /// @param progress `stuck`, `behind` or `catching_up` if records have been unread for 70 s; a
-    ///   group without members is not `stuck`
+    /// @param progress `stuck`, `no_member`, `behind` or `catching_up` if records have been unread
+    ///   for 70 s
     public record GroupSummary(
             String id,
             String type,
@@ -38,6 +38,7 @@ public final class GroupModel {
             @Nullable Double lagSeconds,
             @Nullable String progress) {
         public static final String STUCK = "stuck";
+        public static final String NO_MEMBER = "no_member";
         public static final String BEHIND = "behind";
         public static final String CATCHING_UP = "catching_up";
     }
@@ -66,7 +67,7 @@ public final class GroupModel {
     /// @param offset the committed offset, or the start offset of a share partition
     /// @param endOffset the high watermark; null for a share group
     /// @param share set for a share group
-    /// @param progress as in [GroupSummary]
+    /// @param progress as in [GroupSummary], but `stuck` instead of `no_member`
     public record GroupOffset(
             String topic,
             int partition,

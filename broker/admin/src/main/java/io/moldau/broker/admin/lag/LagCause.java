@@ -11,7 +11,7 @@ enum LagCause {
     NO_MEMBER("No member consumes"),
     OPEN_TRANSACTION("An open transaction blocks the group"),
     QUOTA("A quota throttles the group"),
-    STUCK_MEMBER("A member does not fetch or commit"),
+    STUCK_MEMBER("A member is stuck"),
     HOT_PARTITION("A hot partition gets too many records"),
     SLOW_MEMBER("The members are too slow"),
     CATCHING_UP("The group is catching up"),

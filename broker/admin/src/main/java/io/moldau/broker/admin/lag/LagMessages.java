@@ -3,6 +3,7 @@ package io.moldau.broker.admin.lag;
 import io.moldau.broker.admin.lag.PartitionFacts.Transaction;
 import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.admin.model.LagModel.LagFinding;
+import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.text.NameLists;
 import io.moldau.broker.traffic.LagHistory;
 import io.moldau.env.UnitFormat;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +52,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                             new Text(
                                     affected.isEmpty()
                                             ? "The group has no offsets and no assigned partitions."
-                                            : "The lag is %s, and none has been unread for %s."
+                                            : "The lag is %s, all from the last %s."
                                                     .formatted(
                                                             records(
                                                                     lagOf(
@@ -83,9 +85,19 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                     "All members are waiting for a rebalance. " + unread(affected),
                     "If it does not end, find the member that does not poll; the others wait for it for up to max.poll.interval.ms.");
         }
-        var advice =
+        var causes =
                 recent.reversed().stream()
                         .flatMap(each -> each.causes().stream())
+                        .filter(each -> !each.type().equals("rejoin_requested"))
+                        .toList();
+        var clients =
+                causes.stream()
+                        .map(RebalanceCause::client)
+                        .filter(each -> !each.isEmpty())
+                        .distinct()
+                        .toList();
+        var advice =
+                causes.stream()
                         .map(RebalanceCause::advice)
                         .filter(each -> !each.isEmpty())
                         .findFirst();
@@ -99,7 +111,11 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                 UnitFormat.duration(periodMs),
                                 seconds(rebalances.sinceLastMs()),
                                 unread(affected)),
-                advice.orElse("Find the members that cause them in the list of rebalances."));
+                (clients.isEmpty()
+                                ? "See the list of rebalances."
+                                : "Find out why these clients leave or rejoin: %s."
+                                        .formatted(NameLists.abbreviate(clients)))
+                        + advice.map(" "::concat).orElse(""));
     }
 
     private Text noMember(List<PartitionFacts> affected) {
@@ -149,7 +165,8 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                 seconds(transaction.get().ageMs()),
                                 seconds(transaction.get().timeoutMs()),
                                 blocked),
-                "Check its producer. Wait for the timeout, or run 'moldau transactions abort ID', which also fences the producer.");
+                "Check its producer. Wait for the timeout, or run 'moldau transactions abort %s', which also fences the producer."
+                        .formatted(id != null && id.matches("\\w[\\w.:-]*") ? id : "ID"));
     }
 
     private static Text quota(List<PartitionFacts> affected) {
@@ -177,7 +194,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                 fetcher == null
                         ? "No open connection with its host and client id has fetched the topic."
                         : fetches
-                                ? "It still fetches."
+                                ? "It still fetches, so it does not process or commit the records."
                                 : "Its last fetch was %s ago.".formatted(seconds(fetcher.idleMs()));
         var advice =
                 fetches
@@ -221,7 +238,8 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                 : "The members commit, but too slowly. ")
                         + pace(affected),
                 isShared || owners < affected.size()
-                        ? "Add members, or make the processing faster."
+                        ? "Make the processing faster, or add members%s."
+                                .formatted(isShared ? "" : ", up to one per partition")
                         : "Make the processing faster. Each lagging partition already has a member of its own, so more members need more partitions.");
     }
 
@@ -236,7 +254,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                         ? ", and will take about %s to clear"
                                 .formatted(
                                         seconds((long) (1000 * lagOf(affected) / (read - written))))
-                        : ", and is not falling";
+                        : read < written ? ", and is growing" : ", and is not falling";
         return "In %s, %s records are written and %s read per second. The lag is %s%s."
                 .formatted(
                         names(affected),
@@ -273,7 +291,12 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
     }
 
     private static String names(List<PartitionFacts> affected) {
-        return NameLists.abbreviate(affected.stream().map(each -> each.name().toString()).toList());
+        return NameLists.abbreviate(
+                affected.stream()
+                        .map(PartitionFacts::name)
+                        .sorted(ClusterRequests.BY_NAME)
+                        .map(TopicPartition::toString)
+                        .toList());
     }
 
     private static String records(long count) {

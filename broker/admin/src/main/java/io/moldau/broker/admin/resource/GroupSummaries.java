@@ -84,10 +84,12 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                 partitions.size(),
                 complete == null ? null : complete.records(),
                 complete == null ? null : complete.seconds(),
-                lag == null
-                                || (GroupSummary.STUCK.equals(lag.progress())
-                                        && (state == null || state.members() == 0))
-                        ? null
-                        : lag.progress());
+                lag == null ? null : progressOf(lag, state));
+    }
+
+    private static @Nullable String progressOf(LagSum lag, @Nullable ActiveGroup state) {
+        return GroupSummary.STUCK.equals(lag.progress()) && state != null && state.members() == 0
+                ? GroupSummary.NO_MEMBER
+                : lag.progress();
     }
 }

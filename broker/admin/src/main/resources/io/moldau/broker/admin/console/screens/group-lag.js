@@ -62,8 +62,14 @@ function explainedColumns(explained) {
         return host === null ? text(null) : div("badges", text(clientId), muted(mono(host)));
       },
     },
-    { label: "Written/s", style: "number optional", cell: (each) => compact(find(each)?.writtenPerSecond ?? null) },
-    { label: "Read/s", style: "number optional", cell: (each) => compact(find(each)?.readPerSecond ?? null) },
+    {
+      label: "In / out per s",
+      style: "number optional",
+      cell: (each) => {
+        const { writtenPerSecond = null, readPerSecond = null } = find(each) ?? {};
+        return readPerSecond === null ? text(null) : `${compact(writtenPerSecond)} / ${compact(readPerSecond)}`;
+      },
+    },
     {
       label: "Cause",
       style: "optional",
@@ -94,7 +100,6 @@ function oldestRecord(share) {
 /** @type {import("../ui/table.js").Column<Api.GroupOffset>[]} */
 const CONSUMER_COLUMNS = [
   { label: "Committed", sort: "offset", style: "number optional", cell: (each) => count(each.offset) },
-  { label: "End offset", sort: "endOffset", style: "number optional", cell: (each) => count(each.endOffset) },
   { label: "Last commit", sort: "committedAtMs", style: "number optional", cell: (each) => ago(each.committedAtMs) },
   { label: "Time lag", sort: "lagSeconds", style: "number", cell: (each) => lagTime(each.lagSeconds) },
 ];

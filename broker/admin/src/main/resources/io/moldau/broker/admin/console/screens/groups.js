@@ -18,7 +18,7 @@ export function stateBadge({ state, progress }) {
   /** @type {Record<string, import("../ui/parts.js").Tone>} */
   const tones = { Stable: "ok", Empty: "neutral", Dead: "neutral", Unknown: "critical" };
   /** @type {Record<string, import("../ui/parts.js").Tone>} */
-  const progressTones = { stuck: "critical", behind: "warning" };
+  const progressTones = { stuck: "warning", behind: "warning", no_member: "warning" };
   return progress
     ? span("badges", badge(state), badge(words(progress), progressTones[progress] ?? "info"))
     : badge(state, tones[state] ?? "warning");
@@ -31,14 +31,17 @@ export function lagTime(seconds) {
 
 /**
  * Shows a lag with a bar that compares it with the others on the page.
- * @param {{lagRecords: string | null}} item
+ * @param {{lagRecords: string | null, progress: string | null}} item
  * @param {{lagRecords: string | null}[]} page
  */
-export function lagCell({ lagRecords }, page) {
+export function lagCell({ lagRecords, progress }, page) {
   return span(
     "with-meter",
     count(lagRecords),
-    meter(Number(lagRecords) / Math.max(1, ...page.map((each) => Number(each.lagRecords))), "warning"),
+    meter(
+      Number(lagRecords) / Math.max(1, ...page.map((each) => Number(each.lagRecords))),
+      progress ? "warning" : "info",
+    ),
   );
 }
 

@@ -34,19 +34,21 @@ function health(problems) {
   return ul(
     { class: "problems", "aria-label": "Problems" },
     // The problem of a node describes the replicas that it takes out of sync.
-    problems.filter(({ kind, node }) => kind !== "under_replicated" || node === null).map(({ severity, message, topic, group }) =>
-      li(
-        null,
-        notice(
-          severity,
-          strong(null, `${words(severity)}: `),
-          escaped(message),
-          " ",
-          topic !== null && a({ href: href("topics", topic) }, "Open the topic"),
-          group !== null && a({ href: href("groups", group) }, "Open the group"),
+    problems
+      .filter(({ kind, node }) => kind !== "under_replicated" || node === null)
+      .map(({ severity, message, topic, group }) =>
+        li(
+          null,
+          notice(
+            severity,
+            strong(null, `${words(severity)}: `),
+            escaped(message),
+            " ",
+            topic !== null && a({ href: href("topics", topic) }, "Open the topic"),
+            group !== null && a({ href: href("groups", group) }, "Open the group"),
+          ),
         ),
       ),
-    ),
   );
 }
 
