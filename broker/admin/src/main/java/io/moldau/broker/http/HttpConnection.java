@@ -29,7 +29,6 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -228,7 +227,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 new HttpExchange(
                         head.protocolVersion().text(),
                         head.method().name(),
-                        URI.create(head.uri()),
+                        RequestTarget.resolve(head),
                         head.headers(),
                         bytesMax -> awaitBody(current, bytesMax),
                         new DefaultHttpHeaders(),

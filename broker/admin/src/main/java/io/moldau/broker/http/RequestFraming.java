@@ -7,9 +7,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.util.Objects;
+import io.netty.util.AsciiString;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -39,6 +37,25 @@ final class RequestFraming {
                         .setMaxHeaderSize(headBytesMax)
                         .setStrictLineParsing(false);
         return new HttpRequestDecoder(config) {
+            private int contentLengths;
+
+            @Override
+            protected HttpMessage createMessage(String[] requestLine) throws Exception {
+                contentLengths = 0;
+                return super.createMessage(requestLine);
+            }
+
+            /// RFC 9112, section 6.3. In HTTP/1.0, Netty would use the first of several lengths.
+            @Override
+            protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+                var name = super.splitHeaderName(line, start, length);
+                if (HttpHeaderNames.CONTENT_LENGTH.contentEqualsIgnoreCase(name)
+                        && ++contentLengths > 1) {
+                    throw new IllegalArgumentException("Content-Length is repeated");
+                }
+                return name;
+            }
+
             /// RFC 9112, section 6.3. Netty would take 8 bytes of the next request as the body of
             /// one that has the headers of an old draft of WebSocket.
             @Override
@@ -71,31 +88,18 @@ final class RequestFraming {
             if (headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
                 return reject(400, "A request cannot have Content-Length and Transfer-Encoding.");
             }
-            if (!String.join(",", codings).equalsIgnoreCase("chunked")) {
-                return reject(501, "The Transfer-Encoding header can only be chunked.");
+            var list = String.join(",", codings);
+            if (!list.equalsIgnoreCase("chunked")) {
+                // Unless chunked is last, the body has no known end (RFC 9112, section 6.3).
+                return reject(
+                        list.matches("(?i).*,\\s*chunked") ? 501 : 400,
+                        "The Transfer-Encoding header can only be chunked.");
             }
         }
         if (failure != null) {
             return reject(400, "The request line or a header is malformed.");
         }
-        return checkTarget(request.uri());
-    }
-
-    private static Optional<Rejection> checkTarget(String target) {
-        if (target.chars().anyMatch(each -> each > '~')) {
-            // RFC 9112, section 3.2. The decoder has made a character of each byte.
-            return reject(
-                    400,
-                    "The path or the query has a character outside ASCII. Percent-encode its bytes in UTF-8.");
-        }
-        try {
-            var path = Objects.requireNonNullElse(new URI(target).getRawPath(), "");
-            return target.startsWith("/") || path.startsWith("/")
-                    ? Optional.empty()
-                    : reject(404, "The path must start with a slash.");
-        } catch (URISyntaxException _) {
-            return reject(400, "The path or the query is malformed.");
-        }
+        return RequestTarget.check(request);
     }
 
     private static Optional<Rejection> reject(int status, String message) {

@@ -86,6 +86,17 @@ class HttpProtocolTest {
         "GET /readyz HTTP/1.1|Host: localhost|Host: localhost, 400",
         "GET http://localhost/readyz HTTP/1.1|Host: localhost, 503",
         "GET http://other.example/readyz HTTP/1.1|Host: localhost, 403",
+        "GET http://localhost/readyz HTTP/1.1|Host: other.example, 503",
+        "GET http://localhost/readyz HTTP/1.1, 400",
+        "GET http://user@a.localhost/readyz HTTP/1.1|Host: localhost, 400",
+        "GET ftp://localhost/readyz HTTP/1.1|Host: localhost, 400",
+        "GET readyz HTTP/1.1|Host: localhost, 400",
+        "GET //other/readyz HTTP/1.1|Host: localhost, 404",
+        "GET /readyz#part HTTP/1.1|Host: localhost, 400",
+        "GET /readyz?search=M%FCller HTTP/1.1|Host: localhost, 400",
+        "GET /readyz HTTP/1.1|Host: a/b.localhost, 400",
+        "GET /readyz HTTP/1.1|Host: user@a.localhost, 400",
+        "GET /readyz HTTP/1.1|Host: localhost:port, 400",
         "POST /api/echo HTTP/1.1|Host: localhost|Expect: other, 417",
         "POST /api/echo HTTP/1.1|Host: localhost|Content-Encoding: gzip, 415"
     })
@@ -113,6 +124,12 @@ class HttpProtocolTest {
         assertThat(send(method + " /readyz" + HEAD + "|"))
                 .startsWith("HTTP/1.1 " + status)
                 .contains("|Allow: GET, HEAD, OPTIONS|");
+    }
+
+    @Test
+    void anAbsoluteTargetWithoutAPathNamesTheRoot() throws IOException {
+        assertThat(send("GET http://localhost" + HEAD + "|"))
+                .endsWith(send("GET /" + HEAD + "|").split("\\|\\|", 2)[1]);
     }
 
     @Test

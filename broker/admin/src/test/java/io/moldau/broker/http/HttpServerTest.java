@@ -325,7 +325,9 @@ class HttpServerTest {
                 "POST /echo HTTP/1.1|Content-Length: -1||; 400",
                 "POST /echo HTTP/1.1|Content-Length: 1|Content-Length: 1||a; 400",
                 "POST /echo HTTP/1.1|Content-Length: 5|Transfer-Encoding: chunked||0||; 400",
-                "POST /echo HTTP/1.1|Transfer-Encoding: gzip||; 501",
+                "POST /echo HTTP/1.0|Content-Length: 1|Content-Length: 2||ab; 400",
+                "POST /echo HTTP/1.1|Transfer-Encoding: gzip||; 400",
+                "POST /echo HTTP/1.1|Transfer-Encoding: chunked, gzip||0||; 400",
                 "POST /echo HTTP/1.1|Transfer-Encoding: gzip, chunked||0||; 501",
                 "POST /echo HTTP/1.1|Transfer-Encoding: chunked||1|ab|0||; 400",
                 "'POST /echo HTTP/1.1|Transfer-Encoding: chunked||1;a\nb|0||'; 400"
