@@ -7,22 +7,29 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.testing.Prerequisites;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The admin endpoint with wget, curl, and Chromium behind nginx.
 @Tag(Tier.FULL)
@@ -51,6 +58,8 @@ class HttpClientsIT {
     @TempDir static Path directory;
     private static BrokerProcess broker;
     private static String address;
+    private static Process nginx;
+    private static int proxyPort;
 
     @BeforeAll
     static void start() throws Exception {
@@ -66,6 +75,9 @@ class HttpClientsIT {
 
     @AfterAll
     static void stop() {
+        if (nginx != null) {
+            nginx.destroyForcibly().onExit().join();
+        }
         if (broker != null) {
             broker.close();
         }
@@ -165,20 +177,99 @@ class HttpClientsIT {
     @Test
     void theConsoleWorksBehindTheDocumentedProxy() throws Exception {
         var script = BrowserScript.named("behind-proxy.js");
-        int port = AcceptanceSupport.freePort();
-        var nginx = startNginx(port);
-        try {
+
+        script.run(proxyUrl(), _ -> {});
+
+        assertThat(curl("/topics")).contains("proxied");
+    }
+
+    @Test
+    void anExportOfAThousandPartitionsPassesTheDocumentedProxy() throws Exception {
+        var clients = adminClients();
+        clients.createTopic("wide", 1_000);
+        try (var producer = clients.producer()) {
+            for (int i = 0; i < 64_000; i++) {
+                var _ = producer.send(new ProducerRecord<>("wide", i / 64, null, "v"));
+            }
+        }
+
+        var first = throughProxy("/api/v1/topics/wide/export?limit=10");
+        // Percent-encoding makes the target as long as it is with offsets in the millions.
+        var cursor = header(first, "X-Moldau-Cursor").getBytes(UTF_8);
+        var second =
+                throughProxy(
+                        "/api/v1/topics/wide/export?limit=10&cursor=%s&until=%s"
+                                .formatted(
+                                        HexFormat.of().withPrefix("%").formatHex(cursor),
+                                        header(first, "X-Moldau-Until")));
+
+        assertThat(List.of(first, second)).allMatch(each -> each.startsWith("HTTP/1.1 200"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"app[1]", "team/app", "100% a?b#c", "a//b"})
+    void theNameOfAGroupPassesTheDocumentedProxy(String group) throws Exception {
+        adminClients().commit(group, "large", 0);
+
+        assertThat(
+                        throughProxy(
+                                "/api/v1/groups/"
+                                        + URLEncoder.encode(group, UTF_8).replace("+", "%20")))
+                .startsWith("HTTP/1.1 200")
+                .contains('"' + group + '"');
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/metrics", "/api/../metrics", "/api/%2e%2e/metrics", "//api/metrics"})
+    void theDocumentedProxyForwardsNoOtherRoute(String path) throws Exception {
+        assertThat(throughProxy(path)).startsWith("HTTP/1.1 404");
+    }
+
+    private static TestClients adminClients() {
+        return TestClients.of(broker.bootstrap())
+                .with("security.protocol", "SASL_PLAINTEXT")
+                .with("sasl.mechanism", "PLAIN")
+                .with(
+                        "sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"admin\" password=\"%s\";"
+                                .formatted(ConsoleWorkload.PASSWORD));
+    }
+
+    private static String header(String response, String name) {
+        var value = Pattern.compile("(?im)^" + name + ": (\\S+)").matcher(response);
+        assertThat(value.find()).as("%s", response).isTrue();
+        return value.group(1);
+    }
+
+    /// Returns the response with its headers.
+    private static String throughProxy(String path) throws Exception {
+        var login = "{\"user\":\"admin\",\"password\":\"%s\"}".formatted(ConsoleWorkload.PASSWORD);
+        var session =
+                curlThroughProxy("-H X-Requested-With:curl --json " + login, "/api/v1/session");
+        // curl's own handling of cookies omits them from a long request.
+        var cookie = header(session, "Set-Cookie").replace(";", "");
+        return curlThroughProxy("--path-as-is -H Cookie:" + cookie, path);
+    }
+
+    private static String curlThroughProxy(String options, String path) throws IOException {
+        var line =
+                "-sSi --noproxy * -u admin:proxy-password %s %s%s"
+                        .formatted(options, proxyUrl(), path);
+        var process = command("curl", List.of(line.split(" "))).start();
+        return new String(process.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    /// Starts nginx at the first call.
+    private static String proxyUrl() throws IOException {
+        if (nginx == null) {
+            proxyPort = AcceptanceSupport.freePort();
+            nginx = startNginx(proxyPort);
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
-                    .untilAsserted(
-                            () -> new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close());
-
-            script.run("http://127.0.0.1:%s/moldau".formatted(port), _ -> {});
-
-            assertThat(curl("/topics")).contains("proxied");
-        } finally {
-            nginx.destroyForcibly().waitFor();
+                    .untilAsserted(() ->
+                            new Socket(InetAddress.ofLiteral("127.0.0.1"), proxyPort).close());
         }
+        return "http://127.0.0.1:%s/moldau".formatted(proxyPort);
     }
 
     private static Process startNginx(int port) throws IOException {
