@@ -1,6 +1,7 @@
 package io.moldau.peer;
 
 import io.grpc.Status;
+import io.moldau.env.HostNames;
 import io.moldau.env.HostPort;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;

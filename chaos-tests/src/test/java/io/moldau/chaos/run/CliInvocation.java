@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /// The result of running a `moldau` command in a subprocess.
@@ -20,6 +21,16 @@ public record CliInvocation(int exitStatus, String output) {
 
     /// @param timeout the time after which the process is killed and the call fails
     public static CliInvocation run(Duration timeout, String... arguments) {
+        return run(timeout, Map.of(), arguments);
+    }
+
+    /// @param variables in addition to those of this process
+    public static CliInvocation run(Map<String, String> variables, String... arguments) {
+        return run(TIMEOUT, variables, arguments);
+    }
+
+    private static CliInvocation run(
+            Duration timeout, Map<String, String> variables, String... arguments) {
         var line = new ArrayList<>(List.of(AcceptanceSupport.executable().toString()));
         line.addAll(List.of(arguments));
         try {
@@ -28,6 +39,7 @@ public record CliInvocation(int exitStatus, String output) {
             var output = Files.createTempFile(directory, "moldau", ".out");
             var builder = new ProcessBuilder(line).redirectErrorStream(true);
             builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+            builder.environment().putAll(variables);
             var process = builder.redirectOutput(output.toFile()).start();
             if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);

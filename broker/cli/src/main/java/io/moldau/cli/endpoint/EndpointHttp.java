@@ -6,9 +6,8 @@ import io.moldau.broker.admin.model.SessionModel;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.cli.common.CliException;
+import io.moldau.env.HttpUrl;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.net.URLDecoder;
 import java.util.Locale;
 import java.util.Map;
@@ -56,14 +55,12 @@ final class EndpointHttp {
     /// Sends a request without a body.
     Response send(String method, String endpoint, String target, Map<String, String> headers) {
         try {
-            var connection =
-                    (HttpURLConnection) URI.create(endpoint + target).toURL().openConnection();
+            var connection = HttpUrl.of(endpoint + target).connection();
             connection.setRequestMethod(method);
             connection.setRequestProperty(SessionModel.CLIENT_HEADER, "moldau");
             headers.forEach(connection::setRequestProperty);
             connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
             connection.setReadTimeout(READ_TIMEOUT_MS);
-            connection.setInstanceFollowRedirects(false);
             if (connection instanceof HttpsURLConnection https) {
                 secure(https, target.startsWith(ApiRoutes.PREFIX));
             }

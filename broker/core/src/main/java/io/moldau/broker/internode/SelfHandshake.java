@@ -1,7 +1,7 @@
 package io.moldau.broker.internode;
 
+import io.moldau.env.HostNames;
 import io.moldau.env.HostPort;
-import io.moldau.peer.HostNames;
 import io.moldau.peer.PeerSslEngineFactory;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;

@@ -2,7 +2,7 @@ package io.moldau.broker.metrics;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.peer.HostNames;
+import io.moldau.env.HttpUrl;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsPartialSuccess;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceResponse;
@@ -41,10 +41,9 @@ public final class OtlpCollector {
     ///
     /// @throws IOException if the collector is unreachable
     void checkReachable() throws IOException {
-        var url = address.toURL(); // Unlike URI, it parses host names with an underscore.
-        int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+        var url = HttpUrl.of(address);
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(url.getHost(), port), settings.timeoutMs());
+            socket.connect(new InetSocketAddress(url.host(), url.port()), settings.timeoutMs());
         }
     }
 
@@ -69,17 +68,13 @@ public final class OtlpCollector {
     }
 
     private HttpURLConnection open() throws IOException {
-        var connection = (HttpURLConnection) address.toURL().openConnection();
+        var connection = HttpUrl.of(address).connection();
         if (connection instanceof HttpsURLConnection tls) {
             settings.sslContext()
                     .ifPresent(context -> tls.setSSLSocketFactory(context.getSocketFactory()));
-            if (tls.getURL().getHost().contains("_")) {
-                tls.setHostnameVerifier(HostNames::isNamed);
-            }
         }
         connection.setConnectTimeout(settings.timeoutMs());
         connection.setReadTimeout(settings.timeoutMs());
-        connection.setInstanceFollowRedirects(false);
         connection.setDoOutput(true);
         connection.setRequestProperty("Content-Type", "application/x-protobuf");
         if (settings.gzip()) {

@@ -3,6 +3,7 @@ package io.moldau.broker.objectstore;
 import io.moldau.broker.objectstore.StoreException.Kind;
 import io.moldau.broker.objectstore.StoreStats.Operation;
 import io.moldau.broker.objectstore.s3.CredentialsException;
+import io.moldau.broker.objectstore.s3.ProxyException;
 import io.moldau.broker.objectstore.s3.S3Config;
 import io.moldau.broker.objectstore.s3.S3Exception;
 import io.moldau.env.Clock;
@@ -10,6 +11,7 @@ import io.moldau.env.FailureCauses;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
@@ -43,7 +45,15 @@ final class S3Failures {
     }
 
     StoreException explain(Operation operation, String key, IOException failure) {
-        var request = "%s of %s/%s failed".formatted(operation, config.bucketUrl(), key);
+        var request =
+                "%s of %s/%s%s failed"
+                        .formatted(operation, config.bucketUrl(), key, config.throughProxy());
+        if (failure instanceof ProxyException proxy) {
+            return new StoreException(
+                    proxy.isTemporary() ? Kind.UNAVAILABLE : Kind.DENIED,
+                    request + ": " + proxy.getMessage(),
+                    failure);
+        }
         if (failure instanceof CredentialsException noKey) {
             return new StoreException(
                     noKey.isTemporary() ? Kind.UNAVAILABLE : Kind.DENIED,
@@ -108,11 +118,6 @@ final class S3Failures {
                     "the server did not complete it",
                     "If this persists, check the server");
         }
-        if (error.status() == 407) {
-            return denied(
-                    "the proxy requires a login",
-                    "Add the right one to its URL in HTTPS_PROXY or HTTP_PROXY");
-        }
         if (error.status() == 416) {
             return new Diagnosis(
                     Kind.OUT_OF_RANGE, "the object ends before the requested range", "");
@@ -176,7 +181,8 @@ final class S3Failures {
                     "Set %s to its CA, and use a host name that the certificate has"
                             .formatted(setting("ssl.ca.location")));
         }
-        if (isCausedBy(failure, UnresolvedAddressException.class)) {
+        if (isCausedBy(failure, UnresolvedAddressException.class)
+                || failure instanceof UnknownHostException) {
             return unavailable(
                     "the host name is not known",
                     "Check %s, %s and %s"

@@ -3,10 +3,8 @@ package io.moldau.broker.config.definition;
 import static io.moldau.broker.config.definition.Setting.ofInt;
 import static io.moldau.broker.config.definition.Setting.withoutDefault;
 
-import java.net.URI;
-import java.net.URISyntaxException;
+import io.moldau.env.HttpUrl;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
@@ -17,7 +15,6 @@ import org.apache.kafka.common.config.ConfigException;
 
 /// Defines the settings for client telemetry (KIP-714) and for the export of metrics.
 public final class MetricsSettings {
-    private static final Set<String> SCHEMES = Set.of("http", "https");
 
     private static final ConfigDef.Validator ENDPOINT =
             LambdaValidator.with(
@@ -166,18 +163,9 @@ public final class MetricsSettings {
     }
 
     private static void checkEndpoint(String name, String value) {
-        if (value == null) {
-            return;
-        }
-        try {
-            var address = new URI(value.replace('_', 'x')); // URI rejects a host such as otel_1.
-            if (address.getHost() != null && SCHEMES.contains(address.getScheme())) {
-                return;
-            }
-        } catch (URISyntaxException malformed) {
+        if (value != null && HttpUrl.parse(value).isEmpty()) {
             throw invalidEndpoint(name, value);
         }
-        throw invalidEndpoint(name, value);
     }
 
     private static ConfigException invalidEndpoint(String name, String value) {

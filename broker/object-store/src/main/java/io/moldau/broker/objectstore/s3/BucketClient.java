@@ -218,9 +218,14 @@ public final class BucketClient implements AutoCloseable {
                         .build();
         try {
             return request.apply(sdk(), options);
-        } catch (SdkException | IllegalArgumentException e) {
+        } catch (SdkException | IllegalArgumentException | UnderscoreHosts.UnknownException e) {
             throw SdkFailures.translate(e);
         }
+    }
+
+    private Endpoint endpoint() {
+        var url = UnderscoreHosts.resolve(config.bucketUrl());
+        return Endpoint.builder().endpointUrl(EndpointUrl.fromUri(url)).build();
     }
 
     private synchronized S3Client sdk() throws IOException {
@@ -228,17 +233,15 @@ public final class BucketClient implements AutoCloseable {
             throw new InterruptedIOException("the store is closed");
         }
         if (sdk == null) {
-            var endpoint =
-                    CompletableFuture.completedFuture(
-                            Endpoint.builder()
-                                    .endpointUrl(EndpointUrl.fromUri(config.bucketUrl()))
-                                    .build());
             var schemes =
                     List.of(AuthSchemeOption.builder().schemeId(AwsV4AuthScheme.SCHEME_ID).build());
             sdk =
                     SdkClients.configure(
-                                    S3Client.builder(), config.endpoint(), config.region(), http)
-                            .endpointProvider(_ -> endpoint)
+                                    S3Client.builder(),
+                                    UnderscoreHosts.resolve(config.endpoint()),
+                                    config.region(),
+                                    http)
+                            .endpointProvider(_ -> CompletableFuture.completedFuture(endpoint()))
                             .credentialsProvider(AnonymousCredentialsProvider.create())
                             .authSchemeProvider(_ -> schemes)
                             .putAuthScheme(new RequestSigning(config.region(), clock))

@@ -1,6 +1,7 @@
 package io.moldau.broker.objectstore.s3;
 
 import io.moldau.env.FailureCauses;
+import io.moldau.env.HttpUrl;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,8 @@ final class Endpoints {
 
     /// Returns the endpoint, or empty if it is Amazon's.
     Optional<URI> otherVendor() {
-        return configured.filter(url -> !url.getHost().matches(".*\\.amazonaws\\.com(\\.cn)?"));
+        return configured.filter(
+                url -> !HttpUrl.of(url).host().matches(".*\\.amazonaws\\.com(\\.cn)?"));
     }
 
     URI s3() {
@@ -69,12 +71,12 @@ final class Endpoints {
         if (settings.flag("path.style.access").orElse(configured.isPresent() || !isHostLabel)) {
             return URI.create(endpoint + "/" + bucket);
         }
-        if (endpoint.getHost().matches("[\\d.]+|\\[.*")
+        var host = HttpUrl.of(endpoint).host();
+        if (host.matches("[\\d.]+|\\[.*|.*_.*")
                 || !bucket.matches("[a-z0-9]+((-+|\\.)[a-z0-9]+)*")) {
             throw settings.invalid(
                     "path.style.access",
-                    "must be true, because %s.%s is not a host name"
-                            .formatted(bucket, endpoint.getHost()));
+                    "must be true, because %s.%s is not a host name".formatted(bucket, host));
         }
         return URI.create(endpoint.getScheme() + "://" + bucket + "." + endpoint.getRawAuthority());
     }

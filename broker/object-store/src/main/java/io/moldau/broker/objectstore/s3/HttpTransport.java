@@ -1,6 +1,7 @@
 package io.moldau.broker.objectstore.s3;
 
 import io.moldau.env.Clock;
+import io.moldau.env.HttpClientProperties;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.http.HttpClient;
@@ -24,13 +25,7 @@ final class HttpTransport implements AutoCloseable {
     private static final long BYTES_PER_TIMEOUT = 4 * 1024 * 1024;
 
     static {
-        // Each buffer passes from the client's selector thread to a worker, and the default is 16
-        // KiB. A small heap keeps the default, because a TLS connection can hold four buffers.
-        if (Runtime.getRuntime().maxMemory() >= 256 << 20) {
-            System.getProperties().putIfAbsent("jdk.httpclient.bufsize", "262144");
-        }
-        // Otherwise the JDK drops the login of a proxy from its CONNECT request.
-        System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+        HttpClientProperties.install(); // For a node that another program embeds.
     }
 
     private final HttpClient client;
@@ -52,6 +47,29 @@ final class HttpTransport implements AutoCloseable {
             Payload payload,
             @Nullable ByteBuffer target)
             throws IOException {
+        var url = request.build().uri();
+        var login = proxies.authorization(url);
+        login.ifPresent(value -> request.header("Proxy-Authorization", value));
+        HttpResponse<byte[]> response;
+        try {
+            response = exchange(request, method, payload, target);
+        } catch (IOException e) {
+            throw proxies.hostFor(url).isPresent() ? ProxyException.classify(e) : e;
+        } catch (UnderscoreHosts.UnknownException ofProxy) {
+            throw ProxyException.classify(new IOException(ofProxy));
+        }
+        if (response.statusCode() == 407) {
+            throw ProxyException.ofLogin(login.isPresent()); // For a tunnel, the body is null.
+        }
+        return response;
+    }
+
+    private HttpResponse<byte[]> exchange(
+            HttpRequest.Builder request,
+            String method,
+            Payload payload,
+            @Nullable ByteBuffer target)
+            throws IOException {
         long sizeBytes = payload.sizeBytes() + (target == null ? 0 : target.remaining());
         var progress = new Progress(timeoutMs + timeoutMs * sizeBytes / BYTES_PER_TIMEOUT);
         var wakeUps = new Semaphore(0);
@@ -61,8 +79,6 @@ final class HttpTransport implements AutoCloseable {
                 method,
                 payload.sizeBytes() == 0 ? HttpRequest.BodyPublishers.noBody() : requestBody);
 
-        proxies.authorization(request.build().uri())
-                .ifPresent(login -> request.header("Proxy-Authorization", login));
         var exchange =
                 client.sendAsync(
                         request.build(), info -> responseBody.forStatus(info.statusCode()));

@@ -154,7 +154,11 @@ final class KeyIssuers implements AutoCloseable {
             throws CredentialsException {
         var endpoint = service.endpoint();
         try (var sts =
-                SdkClients.configure(StsClient.builder(), endpoint, service.region(), http)
+                SdkClients.configure(
+                                StsClient.builder(),
+                                UnderscoreHosts.resolve(endpoint),
+                                service.region(),
+                                http)
                         .credentialsProvider(caller)
                         .build()) {
             var issued = request.apply(sts);
@@ -180,8 +184,14 @@ final class KeyIssuers implements AutoCloseable {
                     "STS at %s issued no key for %s (%s). %s"
                             .formatted(endpoint, subject, error.getMessage(), remedy),
                     error.isTemporary() || TEMPORARY_CODES.contains(error.code()));
-        } catch (SdkException e) {
+        } catch (SdkException | UnderscoreHosts.UnknownException e) {
             var failure = SdkFailures.translate(e);
+            if (failure instanceof ProxyException proxy) {
+                throw new CredentialsException(
+                        "The request to STS at %s failed: %s"
+                                .formatted(endpoint, proxy.getMessage()),
+                        proxy.isTemporary());
+            }
             if (!(failure instanceof S3Exception)) {
                 throw new CredentialsException(
                         "The request to STS at %s failed: %s. Check the network and %s"

@@ -1,7 +1,8 @@
 package io.moldau.broker.objectstore.s3;
 
+import io.moldau.env.HostNames;
+import io.moldau.env.HttpUrl;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,19 +25,19 @@ record NamedValue(String name, String text) {
 
     /// Returns a URL in the form that is signed: in lower case, and without a default port.
     URI endpoint() {
-        try {
-            var url = new URI(text.toLowerCase(Locale.ROOT).replaceFirst("/$", ""));
-            if (url.toString().matches("https?://[^/@?#]+")
-                    && url.getHost() != null
-                    && url.getPort() <= 65_535) {
-                var defaultPort = url.getScheme().equals("https") ? ":443$" : ":80$";
-                return URI.create(url.toString().replaceFirst(defaultPort, ""));
-            }
-        } catch (URISyntaxException malformed) {
-            // Its message has the value, which may contain a password.
+        var url =
+                HttpUrl.parse(text.toLowerCase(Locale.ROOT))
+                        .filter(parsed -> parsed.login() == null && parsed.target().matches("/?"))
+                        .orElseThrow(() ->
+                                invalid(
+                                        "must be an HTTP or HTTPS URL without a login or a path, such as https://storage.example:9000"));
+        if (url.usesTls() && HostNames.hasUnderscore(url.host())) {
+            throw invalid(
+                    "cannot use HTTPS, because %s has an underscore, for which the client verifies no certificate. Give the server a name without one"
+                            .formatted(url.host()));
         }
-        throw invalid(
-                "must be an HTTP or HTTPS URL without a login or a path, such as https://storage.example:9000");
+        int port = url.port() == url.defaultPort() ? -1 : url.port();
+        return new HttpUrl(url.scheme(), null, url.host(), port, "").toUri();
     }
 
     IllegalArgumentException invalid(String rule) {

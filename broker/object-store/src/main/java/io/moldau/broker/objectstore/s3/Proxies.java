@@ -2,18 +2,19 @@ package io.moldau.broker.objectstore.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.env.HostPort;
+import io.moldau.env.HttpUrl;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.SocketAddress;
 import java.net.URI;
-import java.net.URISyntaxException;
+import java.net.URLDecoder;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Selects the proxy of `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. The JVM's proxy properties take
 /// precedence, and a loopback address has no proxy. The SDK reads these variables only for its own
@@ -28,28 +29,44 @@ final class Proxies extends ProxySelector {
     /// Returns the proxy that the variables give to a URL.
     ///
     /// @throws IllegalArgumentException if its variable is invalid
-    Optional<URI> of(URI url) {
-        var host = url.getHost().toLowerCase(Locale.ROOT);
-        if (System.getProperty(url.getScheme() + ".proxyHost") != null
-                || host.matches("localhost|127(\\.\\d+){3}|\\[::1]")
-                || isExempt(host, url.getPort())) {
+    Optional<HttpUrl> of(URI uri) {
+        var url = HttpUrl.of(uri);
+        if (System.getProperty(url.scheme() + ".proxyHost") != null
+                || HostPort.isLoopback(url.host())
+                || variable("no_proxy")
+                        .filter(list -> new NoProxyList(list.text()).contains(url))
+                        .isPresent()) {
             return Optional.empty();
         }
-        return variable(url.getScheme() + "_proxy").map(Proxies::parse);
+        return variable(url.scheme() + "_proxy").map(Proxies::parse);
     }
 
     /// Returns the `Proxy-Authorization` header for a URL, if its proxy has a login.
     Optional<String> authorization(URI url) {
-        return of(url).map(URI::getUserInfo)
+        return of(url).map(HttpUrl::login)
+                .map(Proxies::decode)
                 .map(login -> "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
     }
 
-    private boolean isExempt(String host, int port) {
-        return variable("no_proxy").stream()
-                .flatMap(list -> Stream.of(list.text().toLowerCase(Locale.ROOT).split("[,\\s]+")))
-                .map(entry -> entry.replaceFirst("^\\*?\\.", "").replaceFirst(":" + port + "$", ""))
-                .anyMatch(entry ->
-                        entry.equals("*") || host.equals(entry) || host.endsWith("." + entry));
+    /// A plus sign, and a percent sign without two digits, stand for themselves.
+    private static String decode(String login) {
+        return URLDecoder.decode(
+                login.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"), UTF_8);
+    }
+
+    /// Returns the host of the proxy that a variable or the JVM's properties give to a URL.
+    Optional<String> hostFor(URI url) {
+        return addressFor(url).map(InetSocketAddress::getHostString);
+    }
+
+    private Optional<InetSocketAddress> addressFor(URI url) {
+        return of(url).map(proxy -> InetSocketAddress.createUnresolved(proxy.host(), proxy.port()))
+                .or(() ->
+                        getDefault().select(url).stream()
+                                .limit(1)
+                                .filter(proxy -> proxy.type() == Proxy.Type.HTTP)
+                                .map(proxy -> (InetSocketAddress) proxy.address())
+                                .findFirst());
     }
 
     private Optional<NamedValue> variable(String name) {
@@ -58,28 +75,24 @@ final class Proxies extends ProxySelector {
                 .or(() -> environment.variable(name.toUpperCase(Locale.ROOT)));
     }
 
-    private static URI parse(NamedValue proxy) {
-        try {
-            var url =
-                    new URI(proxy.text().contains("://") ? proxy.text() : "http://" + proxy.text());
-            if ("http".equals(url.getScheme())
-                    && url.getHost() != null
-                    && url.getPort() <= 65_535) {
-                return url;
-            }
-        } catch (URISyntaxException malformed) {
-            // Its message has the value, which may contain a password.
-        }
-        throw proxy.invalid("must be an HTTP URL, such as http://proxy.example:3128");
+    private static HttpUrl parse(NamedValue proxy) {
+        return HttpUrl.parse(proxy.text().contains("://") ? proxy.text() : "http://" + proxy.text())
+                .filter(url -> !url.usesTls())
+                .orElseThrow(() ->
+                        proxy.invalid(
+                                "must be an HTTP URL, such as http://proxy.example:3128, with any /, ? or # of its password percent-encoded"));
     }
 
     @Override
     public List<Proxy> select(URI url) {
-        return of(url).map(proxy ->
-                        InetSocketAddress.createUnresolved(
-                                proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()))
-                .map(address -> List.of(new Proxy(Proxy.Type.HTTP, address)))
-                .orElseGet(() -> getDefault().select(url));
+        return List.of(
+                addressFor(url)
+                        .map(proxy ->
+                                InetSocketAddress.createUnresolved(
+                                        UnderscoreHosts.resolve(proxy.getHostString()),
+                                        proxy.getPort()))
+                        .map(address -> new Proxy(Proxy.Type.HTTP, address))
+                        .orElse(Proxy.NO_PROXY));
     }
 
     /// The request reports the failure.

@@ -1,5 +1,7 @@
 package io.moldau.broker.objectstore.s3;
 
+import io.moldau.env.HostNames;
+import io.moldau.env.HttpUrl;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,7 @@ public final class S3Config {
         bucketUrl = endpoints.bucketUrl(bucket);
         stsEndpoint = endpoints.sts();
         proxies = new Proxies(environment);
-        List.of(bucketUrl, stsEndpoint).forEach(proxies::of);
+        List.of(bucketUrl, stsEndpoint).forEach(this::checkProxy);
         tls =
                 settings.value("ssl.ca.location")
                         .or(() ->
@@ -121,6 +123,16 @@ public final class S3Config {
         return (isOwn || server.isPresent()) && !server.equals(target.otherVendor());
     }
 
+    private void checkProxy(URI url) {
+        var host = HttpUrl.of(url).host();
+        if (proxies.of(url).isPresent() && HostNames.hasUnderscore(host)) {
+            throw settings.invalid(
+                    "endpoint",
+                    "cannot be reached through a proxy, because %s has an underscore. Add it to NO_PROXY"
+                            .formatted(host));
+        }
+    }
+
     private boolean usesTls() {
         return bucketUrl.getScheme().equals("https") || stsEndpoint.getScheme().equals("https");
     }
@@ -158,8 +170,16 @@ public final class S3Config {
     }
 
     private String route(URI url) {
-        return url
-                + proxies.of(url).map(proxy -> " through the proxy " + proxy.getHost()).orElse("");
+        return url + throughProxy(url);
+    }
+
+    /// Returns the words that name the proxy of the bucket, or "".
+    public String throughProxy() {
+        return throughProxy(bucketUrl);
+    }
+
+    private String throughProxy(URI url) {
+        return proxies.hostFor(url).map(host -> " through the proxy " + host).orElse("");
     }
 
     public String bucket() {

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.text.CommaList;
+import io.moldau.env.HttpUrl;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -48,17 +48,13 @@ public record RegistryConfig(
     }
 
     private static URI url(String text) {
-        try {
-            var url = new URI(text.endsWith("/") ? text : text + "/");
-            if (text.matches("(?i)https?://[^?#]+") && url.getHost() != null) {
-                return url;
-            }
-        } catch (URISyntaxException _) {
-            // Reported below.
-        }
-        throw new CodecException(
-                "%s is not the URL of a schema registry; write it like https://registry.example:8081."
-                        .formatted(CodecException.quote(text)));
+        return HttpUrl.parse(text.endsWith("/") ? text : text + "/")
+                .filter(url -> url.target().matches("[^?#]*"))
+                .map(HttpUrl::toUri)
+                .orElseThrow(() ->
+                        new CodecException(
+                                "%s is not the URL of a schema registry; write it like https://registry.example:8081."
+                                        .formatted(CodecException.quote(text))));
     }
 
     /// Confluent's clients name these two without the prefix.

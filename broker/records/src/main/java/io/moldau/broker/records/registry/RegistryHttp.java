@@ -1,19 +1,21 @@
 package io.moldau.broker.records.registry;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.JsonValues;
 import io.moldau.env.ExponentialBackoff;
+import io.moldau.env.HttpUrl;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -24,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 /// addresses. Thread-safe.
 public final class RegistryHttp implements RegistryTransport {
     private record Call(String method, String path, @Nullable String body) {}
-
-    private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
     /// The statuses that Confluent's client retries.
     private static final Set<Integer> RETRIABLE = Set.of(408, 429, 500, 502, 503, 504);
@@ -51,25 +51,13 @@ public final class RegistryHttp implements RegistryTransport {
 
     private final RegistryConfig config;
 
-    /// Created for the first request, because it starts a thread and reads the JVM's certificates.
-    private @Nullable HttpClient client;
+    private final ExecutorService exchanges = Executors.newVirtualThreadPerTaskExecutor();
 
     /// The index of the URL that responded last.
     private volatile int preferred;
 
     public RegistryHttp(RegistryConfig config) {
         this.config = config;
-    }
-
-    private synchronized HttpClient client() {
-        if (client == null) {
-            var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-            if (config.tls() != null) {
-                builder.sslContext(config.tls().context()).sslParameters(config.tls().parameters());
-            }
-            client = builder.build();
-        }
-        return client;
     }
 
     @Override
@@ -131,7 +119,7 @@ public final class RegistryHttp implements RegistryTransport {
 
     private Response sendTo(URI base, Call call, Duration timeout) throws Retriable {
         var response = exchange(base, call, timeout);
-        int status = response.statusCode();
+        int status = response.status();
         if (status == 401) {
             throw new RegistryUnavailableException(
                     describe(
@@ -147,7 +135,7 @@ public final class RegistryHttp implements RegistryTransport {
                                     .formatted(CodecException.quote(call.path()))));
         }
         if (RETRIABLE.contains(status)) {
-            var seconds = response.headers().firstValue("Retry-After").orElse("");
+            var seconds = response.retryAfter();
             throw new Retriable(
                     new RegistryUnavailableException(
                             describe(base, "responded with status " + status), false),
@@ -180,31 +168,17 @@ public final class RegistryHttp implements RegistryTransport {
                 : new SchemaLookupException(message);
     }
 
-    private HttpResponse<String> exchange(URI base, Call call, Duration timeout) throws Retriable {
-        var request =
-                HttpRequest.newBuilder(URI.create(base + call.path()))
-                        .method(
-                                call.method(),
-                                call.body() == null
-                                        ? HttpRequest.BodyPublishers.noBody()
-                                        : HttpRequest.BodyPublishers.ofString(call.body()))
-                        .header("Confluent-Accept-Unknown-Properties", "true")
-                        .header(
-                                "Accept",
-                                "application/vnd.schemaregistry.v1+json, application/json");
-        if (call.body() != null) {
-            request.header("Content-Type", "application/vnd.schemaregistry.v1+json");
+    private RegistryExchange.Reply exchange(URI base, Call call, Duration timeout)
+            throws Retriable {
+        var url = HttpUrl.of(base + call.path());
+        Future<RegistryExchange.Reply> response;
+        try {
+            response =
+                    exchanges.submit(
+                            new RegistryExchange(config, url, call.method(), call.body())::send);
+        } catch (RejectedExecutionException _) {
+            throw unavailable(base, "was not asked: the client is closed");
         }
-        if (config.authorization() != null) {
-            request.header("Authorization", config.authorization());
-        }
-        // The timeout of a request would not cover the body of the response.
-        var response =
-                client().sendAsync(
-                                request.build(),
-                                HttpResponse.BodyHandlers.limiting(
-                                        HttpResponse.BodyHandlers.ofString(UTF_8),
-                                        RESPONSE_BYTES_MAX));
         try {
             return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
@@ -214,7 +188,13 @@ public final class RegistryHttp implements RegistryTransport {
             throw unavailable(base, "was not awaited: the request was interrupted");
         } catch (ExecutionException failure) {
             switch (failure.getCause()) {
-                case ConnectException _ ->
+                case UnknownHostException _ ->
+                        throw new Retriable(
+                                unavailable(
+                                        base,
+                                        "cannot be reached, because its host name is not known; check its URL"),
+                                -1);
+                case ConnectException _, NoRouteToHostException _ ->
                         throw new Retriable(
                                 unavailable(base, "cannot be reached; check its URL"), -1);
                 case SSLException tls ->
@@ -250,9 +230,7 @@ public final class RegistryHttp implements RegistryTransport {
     }
 
     @Override
-    public synchronized void close() {
-        if (client != null) {
-            client.shutdownNow();
-        }
+    public void close() {
+        exchanges.shutdownNow();
     }
 }

@@ -1,4 +1,4 @@
-package io.moldau.peer;
+package io.moldau.env;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
