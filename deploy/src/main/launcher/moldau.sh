@@ -73,6 +73,17 @@ try_path() {
     try_java "${found%/bin/java}"
 }
 
+# Tries the installations in the directories $@.
+try_folders() {
+    for folder; do
+        for home in "$folder"/*; do
+            [ -d "$home/Contents/Home" ] && home=$home/Contents/Home
+            try_java "$home" && return
+        done
+    done
+    return 1
+}
+
 find_java() {
     if [ -n "$MOLDAU_JAVA_HOME" ]; then
         try_java "$MOLDAU_JAVA_HOME" && return
@@ -82,14 +93,14 @@ find_java() {
         [ -n "$home" ] && try_java "$home" && return
     done
     try_path && return
-    default_dirs="/usr/lib/jvm /usr/java /opt /opt/* /usr/local /usr/local/java $HOME/.sdkman/candidates/java
-        $HOME/.jdks $HOME/.local/share/mise/installs/java /Library/Java/JavaVirtualMachines
-        $HOME/Library/Java/JavaVirtualMachines /opt/homebrew/opt /usr/local/opt /home/linuxbrew/.linuxbrew/opt"
-    # shellcheck disable=SC2086
-    for home in $(printf '%s/* ' ${MOLDAU_JAVA_FOLDERS-$default_dirs}); do
-        [ -d "$home/Contents/Home" ] && home=$home/Contents/Home
-        try_java "$home" && return
-    done
+    if [ -n "${MOLDAU_JAVA_FOLDERS+set}" ]; then
+        # shellcheck disable=SC2086
+        try_folders $MOLDAU_JAVA_FOLDERS && return
+    else
+        try_folders /usr/lib/jvm /usr/java /opt /opt/* /usr/local /usr/local/java "$HOME/.sdkman/candidates/java" \
+            "$HOME/.jdks" "$HOME/.local/share/mise/installs/java" /Library/Java/JavaVirtualMachines \
+            "$HOME/Library/Java/JavaVirtualMachines" /opt/homebrew/opt /usr/local/opt /home/linuxbrew/.linuxbrew/opt && return
+    fi
     echo "moldau: needs Java $java_min_version or later, but none was found in JAVA_HOME, on the PATH or in the default directories;" \
         "install one (a JRE is enough) or set MOLDAU_JAVA_HOME to its directory." >&2
     exit 7
@@ -212,7 +223,10 @@ find_cache() {
     case $all_options in *-Xshare:* | *-XX:SharedArchiveFile=* | *-XX:ArchiveClassesAtExit=*) sharing=''; return ;; esac
     [ "$MOLDAU_AOT" = off ] && return
     stamp=$(stat -Lc '%s-%Y' "$self" 2>/dev/null || stat -Lf '%z-%m' "$self")
-    cache=${XDG_CACHE_HOME:-$HOME/.cache}/moldau/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-')
+    cache=${XDG_CACHE_HOME:-\~/.cache}
+    # Only a shell expands a tilde when it sets a variable. A service may have no HOME.
+    case $cache in \~/*) cache=${HOME:-$(getent passwd "$(id -u)" 2>/dev/null | cut -d : -f 6)}/${cache#??} ;; esac
+    cache=$cache/moldau/$(printf '%s' "$java_id-$stamp" | tr -cd 'A-Za-z0-9.+_-')
     # A locally created cache matches this JVM and executable. The one next to the executable matches only the JVM and
     # executable that it was packaged with.
     for base in "$cache" "${self%/*}/moldau"; do
@@ -293,6 +307,8 @@ read_kafka_opts() {
         echo "moldau: KAFKA_OPTS_FILE names $KAFKA_OPTS_FILE, which cannot be read; correct the path or its permissions." >&2
         exit_for_setting
     }
+    # Editors on Windows add a byte order mark and carriage returns.
+    [ -z "$KAFKA_OPTS_FILE" ] || KAFKA_OPTS=$(printf '%s' "${KAFKA_OPTS#"$(printf '\357\273\277')"}" | LC_ALL=C tr -d '\r')
 }
 
 # Removes the Java agents and JMX options from kafka_opts.

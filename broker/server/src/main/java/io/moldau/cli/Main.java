@@ -22,6 +22,7 @@ import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.CliSessionProvider;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauVersion;
+import io.moldau.cli.common.OptionVariables;
 import io.moldau.cli.compat.KafkaTool;
 import io.moldau.cli.compat.KafkaToolArgs;
 import io.moldau.cli.compat.LegacyFlags;
@@ -43,6 +44,8 @@ import io.moldau.cli.records.ProduceCommand;
 import io.moldau.cli.remote.RemoteCommand;
 import io.moldau.cli.schemas.SchemasCommand;
 import io.moldau.cli.top.TopCommand;
+import io.moldau.env.Environment;
+import io.moldau.env.HttpClientProperties;
 import io.moldau.env.NativeLibraryDirectory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +53,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
@@ -118,6 +120,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
 
     public static void main(String[] args) {
         Locale.setDefault(Locale.ROOT); // Libraries format numbers with the default locale.
+        HttpClientProperties.install();
         // The processes of test clusters have no options, and the parser would slow their start.
         if (args.length == 2 && args[0].equals(TestHostMain.ARGUMENT)) {
             TestHostMain.run(Path.of(args[1]));
@@ -128,11 +131,11 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
         if (args.length > 0 && (args[0].equals("start") || args[0].equals("restore"))) {
             Logging.startWriter();
             Logging.limitRepetitions();
-        } else if (args.length > 0 && System.getenv("MOLDAU_LOG_LEVEL") == null) {
+        } else if (args.length > 0 && !Environment.ofProcess().has("MOLDAU_LOG_LEVEL")) {
             // Commands report their own errors; the logs of Kafka's clients would repeat them.
             Logging.setLevels("off,org.apache.kafka=off");
         }
-        NativeLibraryDirectory.select(libraryDirectories(System.getenv()));
+        NativeLibraryDirectory.select(libraryDirectories(Environment.ofProcess()));
         int status = runReportingErrors(session, args);
         session.out().flush();
         session.err().flush();
@@ -141,13 +144,18 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
     }
 
     /// Returns the user's cache and the package's data directory. A node adds its own directory.
-    private static List<Path> libraryDirectories(Map<String, String> environment) {
+    private static List<Path> libraryDirectories(Environment environment) {
         return Stream.of(
-                        Map.entry("XDG_CACHE_HOME", "moldau-libraries"),
-                        Map.entry("HOME", ".cache/moldau-libraries"),
-                        Map.entry("MOLDAU_PACKAGE_DATA", NativeLibraryDirectory.IN_DATA_DIRECTORY))
-                .filter(below -> !environment.getOrDefault(below.getKey(), "").isEmpty())
-                .map(below -> Path.of(environment.get(below.getKey()), below.getValue()))
+                        Optional.of(environment.cacheHome().resolve("moldau-libraries"))
+                                .filter(Path::isAbsolute), // Without an account, the home is "?".
+                        environment
+                                .path("HOME")
+                                .map(home -> home.resolve(".cache", "moldau-libraries")),
+                        environment
+                                .path("MOLDAU_PACKAGE_DATA")
+                                .map(data ->
+                                        data.resolve(NativeLibraryDirectory.IN_DATA_DIRECTORY)))
+                .flatMap(Optional::stream)
                 .toList();
     }
 
@@ -240,6 +248,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
         // Otherwise a time or a name that starts with @ would be replaced by a file of that name.
         commandLine.setExpandAtFiles(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
+        commandLine.setResourceBundle(new OptionVariables(Environment.ofProcess()));
         return commandLine.setDefaultValueProvider(PROFILES);
     }
 

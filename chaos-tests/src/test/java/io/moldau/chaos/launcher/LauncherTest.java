@@ -448,6 +448,36 @@ class LauncherTest {
     }
 
     @Test
+    void findsAJavaBelowAHomeWithASpace() throws Exception {
+        environment.put("HOME", directory.resolve("my home").toString());
+        environment.remove("MOLDAU_JAVA_FOLDERS");
+        fakeJava("my home/.jdks/jdk", "99");
+        // No installation of this machine is as new.
+        var script = Files.readString(SCRIPT).replace("java_min_version=25", "java_min_version=99");
+        var copy = Files.writeString(directory.resolve("moldau"), script);
+
+        assertThat(execute(List.of("sh", copy.toString())).lines()).contains("my home/.jdks/jdk");
+    }
+
+    @Test
+    void aTildeInTheDirectoryOfCachesIsTheHome() throws Exception {
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put("XDG_CACHE_HOME", "~/caches");
+
+        assertThat(run("start").valueOf("MOLDAU_AOT_FILE"))
+                .startsWith(directory.resolve("home/caches/moldau").toString());
+    }
+
+    @Test
+    void theFileOfOptionsMayHaveAByteOrderMarkAndCrlf() throws Exception {
+        fakeJava("jvm/jdk", "25.0.3");
+        var file = Files.writeString(directory.resolve("opts"), "\ufeff-Da=1\r\n-Db=2\r\n");
+        environment.put("KAFKA_OPTS_FILE", file.toString());
+
+        assertThat(run("start").lines()).contains("-Da=1", "-Db=2");
+    }
+
+    @Test
     void commandsUseTheirOwnAotCache() throws Exception {
         fakeJava("jvm/jdk", "25.0.3");
         var nodeCache = Path.of(run("start").valueOf("MOLDAU_AOT_FILE"));

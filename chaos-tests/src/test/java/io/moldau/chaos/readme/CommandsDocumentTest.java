@@ -31,7 +31,8 @@ import picocli.CommandLine.Model.OptionSpec;
 /// this module because the `chaos` commands are.
 class CommandsDocumentTest {
     private static final String PAGE = "reference/commands.md";
-    private static final Pattern ENVIRONMENT_DEFAULT = Pattern.compile("\\$\\{env:\\w+:-(.*)}");
+    private static final Pattern ENVIRONMENT_DEFAULT =
+            Pattern.compile("(?:\\$\\{(?:bundle|sys):[\\w.]+:-)+([^}]*)}+");
     private static final Predicate<String> EXAMPLE =
             Pattern.compile("^(moldau|echo) ").asPredicate();
 

@@ -2,6 +2,7 @@ package io.moldau.cli.common;
 
 import io.moldau.cli.text.TextOutput;
 import io.moldau.cli.text.TextOutput.Style;
+import io.moldau.env.Environment;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -103,6 +104,6 @@ public record CliSession(
     }
 
     private String styled(Style style, String text) {
-        return terminal && System.getenv("NO_COLOR") == null ? style.apply(text) : text;
+        return terminal && !Environment.ofProcess().has("NO_COLOR") ? style.apply(text) : text;
     }
 }

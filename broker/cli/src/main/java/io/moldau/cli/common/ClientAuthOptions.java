@@ -1,5 +1,8 @@
 package io.moldau.cli.common;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -15,7 +18,7 @@ final class ClientAuthOptions {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            defaultValue = "${env:MOLDAU_USER}",
+            defaultValue = "${bundle:MOLDAU_USER}",
             description =
                     "authenticate as this user (SCRAM-SHA-512); the password is prompted for or"
                             + " read from "
@@ -26,14 +29,14 @@ final class ClientAuthOptions {
     @Option(
             names = PASSWORD_FILE,
             paramLabel = "FILE",
-            defaultValue = "${env:MOLDAU_USER_PASSWORD_FILE}",
+            defaultValue = "${bundle:MOLDAU_USER_PASSWORD_FILE}",
             description = "file whose first line is the password of --user")
     private Path passwordFile;
 
     @Option(
             names = "--trust",
             paramLabel = "FILE",
-            defaultValue = "${env:MOLDAU_TRUST}",
+            defaultValue = "${bundle:MOLDAU_TRUST}",
             description = "use TLS and trust the certificates in this PEM file")
     private Path trustFile;
 
@@ -44,13 +47,16 @@ final class ClientAuthOptions {
         return user != null && passwordFile == null && !environment.containsKey(PASSWORD_VARIABLE);
     }
 
+    /// Whether the password that was read starts or ends with white space, which is easy to miss.
+    boolean hasPaddedPassword() {
+        return password != null && !password.equals(password.strip());
+    }
+
     /// Returns the client settings, which are empty if none of the options is set.
     Map<String, String> settings(Map<String, String> environment) {
         var settings = new HashMap<String, String>();
         if (trustFile != null) {
-            if (!Files.isReadable(trustFile)) {
-                throw CliException.usage("Cannot read %s.".formatted(trustFile));
-            }
+            checkCertificates(trustFile);
             settings.put("security.protocol", "SSL");
             settings.put("ssl.truststore.type", "PEM");
             settings.put("ssl.truststore.location", trustFile.toString());
@@ -70,6 +76,23 @@ final class ClientAuthOptions {
                                     .formatted(escape(user), escape(password)));
         }
         return settings;
+    }
+
+    /// Kafka's client would only report that it failed to load the file. A pipe is left to it.
+    private static void checkCertificates(Path file) {
+        try {
+            if (!Files.isReadable(file)) {
+                throw CliException.usage("Cannot read %s.".formatted(file));
+            }
+            if (Files.isRegularFile(file)
+                    && !Files.readString(file, ISO_8859_1).contains("BEGIN")) {
+                throw CliException.usage(
+                        "%s has no certificate in PEM format. Convert it to PEM, and save it as UTF-8."
+                                .formatted(file));
+            }
+        } catch (IOException unreadable) {
+            throw CliException.usage("Cannot read %s.".formatted(unreadable.getMessage()));
+        }
     }
 
     private static String escape(String text) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -34,7 +35,7 @@ public final class ClientOptions {
     @Option(
             names = {"-b", "--bootstrap-server"},
             paramLabel = "HOST:PORT,…",
-            defaultValue = "${env:MOLDAU_BOOTSTRAP:-${sys:moldau.bootstrap:-localhost:9092}}",
+            defaultValue = "${bundle:MOLDAU_BOOTSTRAP:-${sys:moldau.bootstrap:-localhost:9092}}",
             description = "bootstrap servers (default: ${DEFAULT-VALUE})")
     private String bootstrap;
 
@@ -138,8 +139,15 @@ public final class ClientOptions {
         new ConnectionCheck(bootstrap, properties).run(addresses());
     }
 
-    /// Adds a node's reason to a timeout or another retriable failure, if a node is not ready.
+    /// Adds a node's reason to a timeout or another retriable failure, if a node is not ready, and
+    /// a likely reason to a failed login.
     public Exception withDiagnosis(Exception failure) {
+        if (CliErrors.unwrap(failure) instanceof SaslAuthenticationException
+                && authentication.hasPaddedPassword()) {
+            return CliException.failure(
+                    CliErrors.toCliException(failure).getMessage()
+                            + " The password starts or ends with white space; remove that unless it belongs to it.");
+        }
         if (!(CliErrors.unwrap(failure) instanceof RetriableException cause)
                 || cause instanceof UnknownTopicOrPartitionException) {
             return failure;

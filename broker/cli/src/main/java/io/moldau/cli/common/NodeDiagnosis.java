@@ -1,10 +1,11 @@
 package io.moldau.cli.common;
 
+import io.moldau.env.Environment;
 import io.moldau.env.HostPort;
+import io.moldau.env.HttpUrl;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,8 @@ final class NodeDiagnosis {
 
     /// Returns the reason why a node is not ready, as a sentence for the operator, if one gives it.
     static Optional<String> of(List<InetSocketAddress> bootstrap) {
-        return endpoints(bootstrap, System.getenv(ADMIN_VARIABLE)).stream()
+        return endpoints(bootstrap, Environment.ofProcess().get(ADMIN_VARIABLE).orElse(null))
+                .stream()
                 .flatMap(endpoint -> ask(endpoint).stream())
                 .findFirst();
     }
@@ -48,13 +50,10 @@ final class NodeDiagnosis {
 
     private static Optional<String> ask(String endpoint) {
         try {
-            if (!(URI.create(endpoint).resolve("/readyz").toURL().openConnection()
-                    instanceof HttpURLConnection connection)) {
-                return Optional.empty();
-            }
+            var connection =
+                    HttpUrl.of(HttpUrl.of(endpoint).toUri().resolve("/readyz")).connection();
             connection.setConnectTimeout(TIMEOUT_MS);
             connection.setReadTimeout(TIMEOUT_MS);
-            connection.setInstanceFollowRedirects(false);
             if (connection.getResponseCode() != HttpURLConnection.HTTP_UNAVAILABLE
                     || connection.getErrorStream() == null) {
                 return Optional.empty();

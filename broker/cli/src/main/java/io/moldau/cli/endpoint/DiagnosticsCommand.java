@@ -14,7 +14,7 @@ public abstract class DiagnosticsCommand extends AdminCommand {
             names = "--admin",
             split = ",",
             paramLabel = "HOST:PORT,…",
-            defaultValue = "${env:MOLDAU_ADMIN}",
+            defaultValue = "${bundle:MOLDAU_ADMIN}",
             description =
                     "admin endpoints to try before the Kafka listeners; HTTPS with --trust, unless they start with http://")
     private @Nullable List<String> endpoints;

@@ -2,6 +2,7 @@ package io.moldau.cli.profile;
 
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
+import io.moldau.env.Environment;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,10 +21,10 @@ public final class ProfileDefaults implements IDefaultValueProvider {
     static final String PROFILE_VARIABLE = "MOLDAU_PROFILE";
     static final String BOOTSTRAP_VARIABLE = "MOLDAU_BOOTSTRAP";
 
-    private final Map<String, String> environment;
+    private final Environment environment;
 
     public ProfileDefaults(Map<String, String> environment) {
-        this.environment = environment;
+        this.environment = new Environment(environment);
     }
 
     @Override
@@ -65,9 +66,7 @@ public final class ProfileDefaults implements IDefaultValueProvider {
             return Optional.empty();
         }
         return Optional.<String>ofNullable(option.getValue())
-                .or(() ->
-                        Optional.ofNullable(environment.get(PROFILE_VARIABLE))
-                                .filter(name -> !name.isEmpty()));
+                .or(() -> environment.get(PROFILE_VARIABLE));
     }
 
     private Optional<String> defaultProfile(CommandSpec command) {
@@ -81,14 +80,13 @@ public final class ProfileDefaults implements IDefaultValueProvider {
     private boolean isOverridden(CommandSpec command, String key) {
         return !command.findOption(key).originalStringValues().isEmpty()
                 || switch (key) {
-                    case ProfileStore.BOOTSTRAP -> environment.containsKey(BOOTSTRAP_VARIABLE);
-                    case ProfileStore.USER -> environment.containsKey("MOLDAU_USER");
-                    case ProfileStore.TRUST -> environment.containsKey("MOLDAU_TRUST");
-                    case ProfileStore.SCHEMA_REGISTRY ->
-                            environment.containsKey("MOLDAU_SCHEMA_REGISTRY");
+                    case ProfileStore.BOOTSTRAP -> environment.has(BOOTSTRAP_VARIABLE);
+                    case ProfileStore.USER -> environment.has("MOLDAU_USER");
+                    case ProfileStore.TRUST -> environment.has("MOLDAU_TRUST");
+                    case ProfileStore.SCHEMA_REGISTRY -> environment.has("MOLDAU_SCHEMA_REGISTRY");
                     case ProfileStore.PASSWORD_FILE ->
-                            environment.containsKey("MOLDAU_USER_PASSWORD_FILE")
-                                    || environment.containsKey("MOLDAU_USER_PASSWORD")
+                            environment.has("MOLDAU_USER_PASSWORD_FILE")
+                                    || environment.has("MOLDAU_USER_PASSWORD")
                                     || isOverridden(command, ProfileStore.USER);
                     default -> false;
                 };

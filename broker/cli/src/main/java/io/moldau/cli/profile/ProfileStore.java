@@ -1,6 +1,7 @@
 package io.moldau.cli.profile;
 
 import io.moldau.cli.common.CliException;
+import io.moldau.env.Environment;
 import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.io.Writer;
@@ -37,12 +38,9 @@ record ProfileStore(Path directory) {
     /// Returns the store of the current user. The system property `moldau.config.home` takes
     /// precedence over `XDG_CONFIG_HOME`.
     static ProfileStore ofUser() {
-        var configured = System.getProperty("moldau.config.home", System.getenv("XDG_CONFIG_HOME"));
-        var home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+        var configured = System.getProperty("moldau.config.home", "");
         var base =
-                configured == null || configured.isBlank()
-                        ? Path.of(home, ".config")
-                        : Path.of(configured);
+                configured.isBlank() ? Environment.ofProcess().configHome() : Path.of(configured);
         return new ProfileStore(base.resolve("moldau").resolve("profiles"));
     }
 

@@ -7,6 +7,7 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.text.Table;
+import io.moldau.env.Environment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -188,7 +189,7 @@ public final class ProfilesCommand extends CommandGroup {
             session().out().println("The default profile is now %s (%s).".formatted(name, address));
             for (var variable :
                     List.of(ProfileDefaults.PROFILE_VARIABLE, ProfileDefaults.BOOTSTRAP_VARIABLE)) {
-                if (!System.getenv().getOrDefault(variable, "").isEmpty()) {
+                if (Environment.ofProcess().has(variable)) {
                     printNotice(
                             "It does not apply while %s is set, as it is here."
                                     .formatted(variable));

@@ -37,7 +37,7 @@ final class FormatOptions {
     @Option(
             names = "--schema-registry",
             paramLabel = "URL",
-            defaultValue = "${env:MOLDAU_SCHEMA_REGISTRY}",
+            defaultValue = "${bundle:MOLDAU_SCHEMA_REGISTRY}",
             description =
                     "schema registry (default: the cluster's own); its login and TLS are the client settings schema.registry.*")
     private String registryUrl;

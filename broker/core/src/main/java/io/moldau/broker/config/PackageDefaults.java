@@ -1,6 +1,7 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.env.Environment;
 import io.moldau.env.InstalledPackage;
 import java.nio.file.Path;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class PackageDefaults {
             }
         }
         // In Kubernetes, the gateway is a machine that has a route to the pod.
-        if (isContainer && !environment.containsKey("KUBERNETES_SERVICE_HOST")) {
+        if (isContainer && !new Environment(environment).has("KUBERNETES_SERVICE_HOST")) {
             merged.putIfAbsent(
                     NetworkSettings.ADVERTISED_PUBLISHED_HOST.name(),
                     "localhost",

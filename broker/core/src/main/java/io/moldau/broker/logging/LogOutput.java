@@ -2,6 +2,7 @@ package io.moldau.broker.logging;
 
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
+import io.moldau.env.Environment;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -105,10 +106,12 @@ final class LogOutput {
                 switch (format) {
                     case TEXT ->
                             new TextFormat(
-                                    isTerminal(ERROR_STREAM) && System.getenv("NO_COLOR") == null);
+                                    isTerminal(ERROR_STREAM)
+                                            && !Environment.ofProcess().has("NO_COLOR"));
                     case JSON -> new JsonFormat();
                 };
-        return JournalFormat.isJournal(ERROR_STREAM, System.getenv("JOURNAL_STREAM"))
+        return JournalFormat.isJournal(
+                        ERROR_STREAM, Environment.ofProcess().get("JOURNAL_STREAM").orElse(null))
                 ? new JournalFormat(lines)
                 : lines;
     }

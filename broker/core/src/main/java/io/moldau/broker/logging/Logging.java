@@ -1,5 +1,6 @@
 package io.moldau.broker.logging;
 
+import io.moldau.env.Environment;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -96,7 +97,7 @@ public final class Logging {
     }
 
     private static String propertyOrEnv(String property, String variable) {
-        String value = System.getProperty(property, System.getenv(variable));
-        return value == null ? "" : value.strip();
+        return System.getProperty(property, Environment.ofProcess().get(variable).orElse(""))
+                .strip();
     }
 }

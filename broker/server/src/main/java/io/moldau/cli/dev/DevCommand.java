@@ -125,6 +125,8 @@ public final class DevCommand extends MoldauCommand {
     private volatile boolean stopRequested;
 
     private final Instant startTime = Instant.now();
+    private final DefaultDataDirectory defaultDirectory =
+            DefaultDataDirectory.of("moldau-dev", System.getenv());
 
     @Override
     protected int run() throws Exception {
@@ -135,6 +137,9 @@ public final class DevCommand extends MoldauCommand {
                     "Node %s is being started; its log is in the output of moldau dev."
                             .formatted(nodeToStart));
             return ExitStatus.OK;
+        }
+        if (data == null && !ephemeral) {
+            defaultDirectory.notice().ifPresent(this::log);
         }
         if (tiered) {
             overrides.put(LocalStore.ENABLE, "true");
@@ -291,9 +296,7 @@ public final class DevCommand extends MoldauCommand {
     }
 
     private Path dataDirectory() {
-        return data == null
-                ? DefaultDataDirectory.resolve(System.getenv()).resolveSibling("moldau-dev")
-                : data.toAbsolutePath().normalize();
+        return data == null ? defaultDirectory.path() : data.toAbsolutePath().normalize();
     }
 
     /// @return false if a node exited before all were ready

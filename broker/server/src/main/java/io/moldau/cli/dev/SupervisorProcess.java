@@ -2,6 +2,7 @@ package io.moldau.cli.dev;
 
 import io.moldau.broker.logging.Logging;
 import io.moldau.cli.node.HaltOnInvariantViolation;
+import io.moldau.env.Environment;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -16,7 +17,7 @@ final class SupervisorProcess {
         System.setOut(System.err); // A plug-in's output must not mix with the line of JSON.
         Logging.install();
         Logging.limitRepetitions();
-        if (System.getenv("MOLDAU_LOG_LEVEL") == null) {
+        if (!Environment.ofProcess().has("MOLDAU_LOG_LEVEL")) {
             // The control client would log every attempt to reach a stopped node.
             Logging.setLevels("info,org.apache.kafka=warn,org.apache.kafka.clients=off");
         }

@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.env.Environment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ final class AotCacheBuilder {
     }
 
     private static void build() {
-        var file = Path.of(System.getenv("MOLDAU_AOT_FILE"));
+        var file = Environment.ofProcess().path("MOLDAU_AOT_FILE").orElseThrow();
         try {
             var lock = CacheDirectory.tryLock(file);
             if (lock.isPresent()) {
@@ -112,7 +113,7 @@ final class AotCacheBuilder {
 
     /// The JVM silently ignores an incompatible cache, and then disables class sharing altogether.
     private static boolean isMissing() {
-        return System.getenv("MOLDAU_AOT_FILE") != null
+        return Environment.ofProcess().has("MOLDAU_AOT_FILE")
                 && System.getProperty("moldau.executable") != null
                 && (System.getProperty("moldau.aot") == null
                         || !System.getProperty("java.vm.info", "").contains("sharing"));

@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.env.Environment;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
@@ -27,7 +28,7 @@ public final class ClassArchive {
     /// Stops all threads while it writes, so it must be the last step of the process.
     public static void writeIfMissing() {
         var archive = System.getProperty("moldau.archive");
-        var aotCache = System.getenv("MOLDAU_AOT_FILE");
+        var aotCache = Environment.ofProcess().get("MOLDAU_AOT_FILE").orElse(null);
         if (archive == null || aotCache == null || isComplete(Path.of(aotCache))) {
             return;
         }

@@ -2,6 +2,7 @@ package io.moldau.cli.node;
 
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.Clock;
+import io.moldau.env.Environment;
 import io.moldau.env.InstalledPackage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -32,7 +33,7 @@ public final class ServiceStatus {
 
     /// Reports nothing unless the process is a service of the type `notify`.
     static ServiceStatus ofThisProcess() {
-        var socket = System.getenv("NOTIFY_SOCKET");
+        var socket = Environment.ofProcess().get("NOTIFY_SOCKET").orElse(null);
         return new ServiceStatus(
                 socket == null ? _ -> {} : new NotifySocket(socket)::send, Clock.system());
     }

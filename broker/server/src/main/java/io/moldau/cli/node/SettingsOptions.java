@@ -80,8 +80,7 @@ public final class SettingsOptions {
             commandLine.put("cluster.join", join);
         }
         var file =
-                Optional.ofNullable(configFile)
-                        .or(() -> search(environment.getOrDefault(SEARCH, "")))
+                file(environment)
                         .map(SettingsOptions::read)
                         .orElseGet(() -> withoutFile(environment));
         return new SettingSources(file, environment, commandLine);
@@ -92,7 +91,27 @@ public final class SettingsOptions {
     private static Map<String, String> withoutFile(Map<String, String> environment) {
         return SettingSources.namesDataDirectory(environment)
                 ? Map.of()
-                : Map.of("log.dir", DefaultDataDirectory.resolve(environment).toString());
+                : Map.of("log.dir", defaultDirectory(environment).path().toString());
+    }
+
+    private static DefaultDataDirectory defaultDirectory(Map<String, String> environment) {
+        return DefaultDataDirectory.of("moldau", environment);
+    }
+
+    /// Returns the notice of the default data directory, if no setting replaces that directory.
+    Optional<String> directoryNotice(Map<String, String> environment) {
+        boolean isNamed =
+                data != null
+                        || overrides.containsKey("log.dirs")
+                        || overrides.containsKey("log.dir")
+                        || SettingSources.namesDataDirectory(environment)
+                        || file(environment).isPresent();
+        return isNamed ? Optional.empty() : defaultDirectory(environment).notice();
+    }
+
+    private Optional<Path> file(Map<String, String> environment) {
+        return Optional.ofNullable(configFile)
+                .or(() -> search(environment.getOrDefault(SEARCH, "")));
     }
 
     /// A file whose directory cannot be accessed counts as found, so that reading it fails.

@@ -15,6 +15,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.env.Clock;
+import io.moldau.env.Environment;
 import io.moldau.env.NativeLibraryDirectory;
 import io.moldau.log.batch.Codecs;
 import java.util.LinkedHashSet;
@@ -49,7 +50,7 @@ public class StartCommand extends MoldauCommand {
     @Option(
             names = "--log-format",
             paramLabel = "text|json",
-            defaultValue = "${env:MOLDAU_LOG_FORMAT:-text}",
+            defaultValue = "${bundle:MOLDAU_LOG_FORMAT:-text}",
             description = "format of the log on standard error")
     private Logging.Format logFormat;
 
@@ -60,6 +61,7 @@ public class StartCommand extends MoldauCommand {
             Logging.setFormat(logFormat);
             ClassPreloader.start(List.of());
             new HaltOnInvariantViolation(session().err(), Runtime.getRuntime()::halt).install();
+            settings.directoryNotice(System.getenv()).ifPresent(LOGGER::warn);
             run(settings.sources(System.getenv()));
             return ExitStatus.OK;
         } catch (InvalidSettingException invalid) {
@@ -135,7 +137,7 @@ public class StartCommand extends MoldauCommand {
 
     /// Prints the line that a supervisor waits for, whatever the log's level and format.
     private void printReadyLine() {
-        var line = System.getenv("MOLDAU_READY_LINE");
+        var line = Environment.ofProcess().get("MOLDAU_READY_LINE").orElse(null);
         if (line != null) {
             session().out().println(line);
             session().out().flush();

@@ -77,6 +77,8 @@ class ConnectionCheckTest {
         var wrong = Files.writeString(directory.resolve("wrong"), "guess\n").toString();
         OPTIONS.put("USER", List.of("--user", "edu", "--user-password-file", right));
         OPTIONS.put("GUESS", List.of("--user", "edu", "--user-password-file", wrong));
+        var padded = Files.writeString(directory.resolve("padded"), "secret \n").toString();
+        OPTIONS.put("PADDED", List.of("--user", "edu", "--user-password-file", padded));
         OPTIONS.put("TRUST", List.of("--trust", authority.trusted().toString()));
         OPTIONS.put(
                 "FILE",
@@ -126,6 +128,7 @@ class ConnectionCheckTest {
                         + " [SCRAM-SHA-512]",
                 "SASL_PLAINTEXT | topics list USER NAMELESS | must set username and password",
                 "SASL_PLAINTEXT | topics list GUESS | Authentication failed (",
+                "SASL_PLAINTEXT | topics list PADDED | ends with white space",
                 "SASL_PLAINTEXT | topics list USER TRUST | does not use TLS",
                 "PLAINTEXT | topics list TRUST | does not use TLS",
                 "PLAINTEXT | topics list USER | does not use SASL",

@@ -27,11 +27,10 @@ record RuntimeCache(Path directory, boolean comparesContent) {
     /// Returns the cache beside the launcher's.
     static RuntimeCache of(Map<String, String> environment) {
         var configured = environment.getOrDefault("XDG_CACHE_HOME", "");
-        var home = environment.getOrDefault("HOME", "");
-        var base =
-                configured.isEmpty()
-                        ? Path.of(home.isEmpty() ? System.getProperty("user.home") : home, ".cache")
-                        : Path.of(configured);
+        var variable = environment.getOrDefault("HOME", "");
+        var home = variable.isEmpty() ? System.getProperty("user.home") : variable;
+        var named = configured.isEmpty() ? "~/.cache" : configured;
+        var base = named.startsWith("~/") ? Path.of(home, named.substring(2)) : Path.of(named);
         return new RuntimeCache(base.resolve("moldau").resolve("runtimes"), false);
     }
 

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -179,5 +180,13 @@ class HostFilesTest {
         }
 
         assertThat(other.getInputStream()).hasContent("mine");
+    }
+
+    @Test
+    void aTildeInTheDirectoryOfCachesIsTheHome() {
+        var variables = Map.of("HOME", root.toString(), "XDG_CACHE_HOME", "~/caches");
+
+        assertThat(RuntimeCache.of(variables).directory())
+                .isEqualTo(root.resolve("caches/moldau/runtimes"));
     }
 }
