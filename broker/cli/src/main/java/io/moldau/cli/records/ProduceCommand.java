@@ -31,6 +31,7 @@ import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -272,6 +273,11 @@ public final class ProduceCommand extends MoldauCommand {
         require(
                 partition == null || !keepsPartitions,
                 "Use either --partition or --keep-partitions.");
+        // The JVM has replaced the bytes of an argument that it could not decode.
+        require(
+                Stream.concat(Stream.of(key, delimiter), headers.stream())
+                        .noneMatch(text -> text != null && text.indexOf('\ufffd') >= 0),
+                "--key, --key-delimiter or --header has bytes that are not text in the locale's encoding. Use a UTF-8 locale, or --format json, which takes any bytes in Base64.");
     }
 
     private static void require(boolean condition, String message) {

@@ -24,6 +24,7 @@ import io.moldau.cli.text.RecordFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -170,7 +171,12 @@ final class RecordPrinter {
         if (!isSelected(view)) {
             return false;
         }
-        boolean isDecoded = checkDecoded(view);
+        var decoded = new EnumMap<RecordPart, Decoded>(RecordPart.class);
+        // Another program may produce the text again, and does not get the bytes with it.
+        boolean replacesBytes = format == Format.TABLE && !session.terminal();
+        decodedParts.forEach(part ->
+                decoded.put(part, replacesBytes ? view.lossless(part) : view.decoded(part)));
+        boolean isDecoded = checkDecoded(decoded.values());
         switch (format) {
             case JSON -> RecordJson.write(view, null, out);
             case CSV -> {
@@ -183,7 +189,7 @@ final class RecordPrinter {
                 if (!isDecoded) {
                     return false;
                 }
-                text.write(withDecodedParts(record, view), out);
+                text.write(withDecodedParts(record, decoded), out);
             }
         }
         printed++;
@@ -201,9 +207,9 @@ final class RecordPrinter {
     }
 
     /// Returns false if a part does not have the format that the user selected.
-    private boolean checkDecoded(RecordView view) {
-        for (var part : decodedParts) {
-            if (view.decoded(part) instanceof Decoded.Failed(var cause, var isGuess)
+    private boolean checkDecoded(Collection<Decoded> parts) {
+        for (var part : parts) {
+            if (part instanceof Decoded.Failed(var cause, var isGuess)
                     && (!isGuess || cause instanceof SchemaLookupException)) {
                 onFailure(cause);
                 return false;
@@ -224,7 +230,7 @@ final class RecordPrinter {
     }
 
     private ConsumerRecord<byte[], byte[]> withDecodedParts(
-            ConsumerRecord<byte[], byte[]> record, RecordView view) {
+            ConsumerRecord<byte[], byte[]> record, Map<RecordPart, Decoded> decoded) {
         return new ConsumerRecord<>(
                 record.topic(),
                 record.partition(),
@@ -233,14 +239,14 @@ final class RecordPrinter {
                 record.timestampType(),
                 record.serializedKeySize(),
                 record.serializedValueSize(),
-                shown(RecordPart.KEY, record.key(), view),
-                shown(RecordPart.VALUE, record.value(), view),
+                shown(RecordPart.KEY, record.key(), decoded.get(RecordPart.KEY)),
+                shown(RecordPart.VALUE, record.value(), decoded.get(RecordPart.VALUE)),
                 record.headers(),
                 Optional.empty());
     }
 
-    private byte @Nullable [] shown(RecordPart part, byte @Nullable [] bytes, RecordView view) {
-        var decoded = decodedParts.contains(part) ? view.decoded(part) : null;
+    private byte @Nullable [] shown(
+            RecordPart part, byte @Nullable [] bytes, @Nullable Decoded decoded) {
         if (decoded instanceof Decoded.Value value) {
             if (value.isGuess() && reportedGuesses.add(part.label() + value.format())) {
                 notice(

@@ -7,6 +7,7 @@ import io.moldau.broker.records.schema.PayloadCodec;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.Bytes;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.FieldException;
 import io.moldau.broker.records.value.ValueBudget;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,9 +32,14 @@ public final class Decoder {
             @Nullable Integer schemaId,
             @Nullable PayloadCodec type,
             ByteBuffer payload) {
-        void requireLossless() {
-            if (type != null) {
-                type.requireLossless(payload);
+        /// @param remedy ends the message of a failure
+        void requireLossless(String remedy) {
+            try {
+                if (type != null) {
+                    type.requireLossless(payload);
+                }
+            } catch (FieldException lossy) {
+                throw new CodecException(lossy.getMessage() + " " + remedy);
             }
         }
     }
@@ -95,6 +101,19 @@ public final class Decoder {
         } catch (CodecException failure) {
             return new Decoded.Failed(failure, format == DataFormat.AUTO);
         }
+    }
+
+    /// Returns a result of [#decode], or a failure if its value lacks some data of the bytes.
+    Decoded lossless(Decoded decoded, ByteBuffer bytes, Header[] headers) {
+        if (decoded instanceof Decoded.Value value && value.format() == DataFormat.PROTOBUF) {
+            try {
+                unframe(bytes, headers)
+                        .requireLossless("Use --format json, which keeps the bytes.");
+            } catch (CodecException lossy) {
+                return new Decoded.Failed(lossy, value.isGuess());
+            }
+        }
+        return decoded;
     }
 
     private Decoded detect(ByteBuffer bytes, Header[] headers) {

@@ -5,6 +5,7 @@ import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.Edits;
+import io.moldau.broker.text.Json;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
@@ -66,6 +67,8 @@ public final class Importer {
             return outdatesHeader && header.key().equals(part.schemaHeader());
         }
     }
+
+    private static final String CONFIRMATION = "Remove the record's bytes to confirm that.";
 
     private final Encoder encoder;
     private final DataFormat selected;
@@ -194,16 +197,22 @@ public final class Importer {
     private void requireFaithful(Exported data, Header[] headers) {
         var bytes = data.bytes();
         var checksum = data.checksum();
-        if (bytes == null || checksum == null || (isRegistryDown && data.format().hasSchema())) {
+        // Without a checksum, only a replacement character suggests a difference.
+        boolean isSuspect = checksum != null || Json.of(data.decoded()).indexOf('\ufffd') >= 0;
+        if (bytes == null || !isSuspect || (isRegistryDown && data.format().hasSchema())) {
             return;
         }
         var decoded = decode(data.format(), bytes, headers);
         isRegistryDown |= decoded instanceof Decoded.Failed(RegistryUnavailableException _, _);
         if (decoded instanceof Decoded.Value original
-                && checksum.matchesDecoded(original.value())) {
-            Edits.requireExactNumbers(original.value(), data.decoded());
+                && (checksum == null || checksum.matchesDecoded(original.value()))) {
+            if (checksum != null) {
+                Edits.requireExactNumbers(original.value(), data.decoded());
+            }
             if (data.format().hasSchema()) {
-                decoder(data.format()).unframe(ByteBuffer.wrap(bytes), headers).requireLossless();
+                decoder(data.format())
+                        .unframe(ByteBuffer.wrap(bytes), headers)
+                        .requireLossless(CONFIRMATION);
             }
         }
     }
@@ -230,7 +239,7 @@ public final class Importer {
                     SimpleFormats.inFormOf(bytes, selected, encoder.encodeValue(edited)));
         }
         var framed = decoder(selected).unframe(ByteBuffer.wrap(bytes), headers);
-        framed.requireLossless();
+        framed.requireLossless(CONFIRMATION);
         var payload = Objects.requireNonNull(framed.type()).encode(edited);
         int prefixBytes = bytes.length - framed.payload().remaining();
         return Imported.unchanged(

@@ -61,6 +61,14 @@ public final class RecordView {
         return part == RecordPart.KEY ? key : value;
     }
 
+    /// Like [#decoded], for a value that is passed on without its bytes. It is a failure if
+    /// encoding it again would change data.
+    public @Nullable Decoded lossless(RecordPart part) {
+        var decoded = decoded(part);
+        var decoder = part == RecordPart.KEY ? decoders.key() : decoders.value();
+        return decoded == null ? null : decoder.lossless(decoded, bytes(part), headers);
+    }
+
     /// Returns null if the part is null.
     public @Nullable Decoded decoded(RecordPart part) {
         if (part == RecordPart.KEY) {

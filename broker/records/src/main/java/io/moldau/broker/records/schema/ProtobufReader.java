@@ -80,7 +80,7 @@ final class ProtobufReader {
                 if (!in.readBytes().isValidUtf8()) {
                     throw new FieldException(
                             field.getName(),
-                            "Its bytes are not UTF-8, so encoding it again would change them. Remove the record's bytes to confirm that.");
+                            "Its bytes are not UTF-8, so encoding its text again would change them.");
                 }
             } else {
                 in.skipField(tag);

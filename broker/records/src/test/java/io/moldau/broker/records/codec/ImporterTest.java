@@ -216,6 +216,18 @@ class ImporterTest {
     }
 
     @Test
+    void copyWithoutAChecksumIsNotConvertedWithAReplacedString() throws IOException {
+        var latin = new TestTopic("latin", registry);
+        var value = framed(21, new byte[] {0, 8, 1, 18, 2, 'K', (byte) 0xf6});
+        var json =
+                latin.exportJson(PROTOBUF, List.of(value))
+                        .replaceFirst(",\"valueChecksum\":\"[^\"]*\"", "");
+
+        assertThatThrownBy(() -> latin.importJson(JSON, json))
+                .hasMessageContaining("Field 'city': Its bytes are not UTF-8");
+    }
+
+    @Test
     void conversionDoesNotMergeTypes() throws IOException {
         var single = new TestTopic("single", registry);
 
