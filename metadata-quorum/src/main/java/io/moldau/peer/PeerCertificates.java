@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.grpc.util.AdvancedTlsX509KeyManager;
 import io.grpc.util.CertificateUtils;
 import io.moldau.env.HostPort;
+import io.moldau.env.PemFile;
 import io.moldau.env.RateLimitedLogger;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -133,7 +134,7 @@ final class PeerCertificates implements PeerSslEngineFactory {
 
     private SSLContext load() throws IOException, GeneralSecurityException {
         var chain = certificates(files.certificateChain());
-        var pem = PemKeys.toPkcs8(Files.readString(files.privateKey(), ISO_8859_1));
+        var pem = PemKeys.toPkcs8(PemFile.text(files.privateKey()));
         var key =
                 CertificateUtils.getPrivateKey(new ByteArrayInputStream(pem.getBytes(ISO_8859_1)));
         if (chain.length == 0 || !isKeyPair(chain[0].getPublicKey(), key)) {
@@ -162,7 +163,7 @@ final class PeerCertificates implements PeerSslEngineFactory {
 
     private static X509Certificate[] certificates(Path file)
             throws IOException, GeneralSecurityException {
-        try (var in = Files.newInputStream(file)) {
+        try (var in = PemFile.open(file)) {
             return CertificateUtils.getX509Certificates(in);
         }
     }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /// Reads text files written by users: UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
@@ -30,6 +31,8 @@ public final class TextFile {
             Pattern.compile("password|secret|jaas|credential|token", Pattern.CASE_INSENSITIVE);
     private static final Pattern MALFORMED_ESCAPE =
             Pattern.compile("(?<!\\\\)(?:\\\\\\\\)*\\\\u(?![0-9a-fA-F]{4})");
+
+    private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
     private TextFile() {}
 
@@ -56,6 +59,32 @@ public final class TextFile {
     /// Opens a file of any size for reading line by line. Malformed input is read as U+FFFD.
     public static BufferedReader lines(Path file) throws IOException {
         return open(Files.newInputStream(file), "\ufffd");
+    }
+
+    /// Reads a small file whose text must not change.
+    ///
+    /// @throws UnreadableTextException if a line cannot be decoded
+    public static String text(Path file) throws IOException {
+        return text(file, UnaryOperator.identity());
+    }
+
+    /// Like [#text(Path)], but a comment may have any encoding.
+    ///
+    /// @param withoutComments removes the comments, except for their line feeds
+    public static String text(Path file, UnaryOperator<String> withoutComments) throws IOException {
+        String text;
+        try (var in = Files.newInputStream(file)) {
+            text = markingMalformed(in).readAllAsString();
+        }
+        var checked = withoutComments.apply(text);
+        var malformed = UNPAIRED_SURROGATE.matcher(checked);
+        if (malformed.find()) {
+            long line = 1 + checked.chars().limit(malformed.start()).filter(c -> c == '\n').count();
+            throw new UnreadableTextException(
+                    "%s, line %s: the encoding is not known; save the file as UTF-8"
+                            .formatted(file, line));
+        }
+        return UNPAIRED_SURROGATE.matcher(text).replaceAll("\ufffd");
     }
 
     /// Opens a stream whose text must not change. Malformed input is read as an unpaired surrogate,

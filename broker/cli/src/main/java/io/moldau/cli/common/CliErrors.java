@@ -11,6 +11,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.security.KeyStoreException;
+import java.security.NoSuchAlgorithmException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
@@ -18,6 +20,7 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -56,6 +59,16 @@ public final class CliErrors {
                     CliException.failure(
                             "Authentication failed (%s)."
                                     .formatted(withoutPeriod(rejected.getMessage())));
+            case KeyStoreException unknown
+                    when unknown.getCause() instanceof NoSuchAlgorithmException ->
+                    CliException.failure(
+                            "The type of a key store is not known (%s): set ssl.truststore.type and ssl.keystore.type to JKS, PKCS12 or PEM, in upper case."
+                                    .formatted(unknown.getMessage()));
+            case InvalidTopicException invalid
+                    when messageOf(invalid).endsWith("on an invalid topic.") ->
+                    CliException.failure(
+                            messageOf(invalid)
+                                    + " A topic's name has up to 249 ASCII letters, digits, '.', '_' and '-'.");
             case AuthorizationException denied -> denial(denied);
             case ApiException rejected ->
                     rejected.status() == 403

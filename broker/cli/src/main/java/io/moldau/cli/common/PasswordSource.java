@@ -18,6 +18,21 @@ public record PasswordSource(@Nullable Path file, String variable, String fileOp
 
     /// Reads a new password. The prompt asks for it twice.
     public String readNew(String user, Map<String, String> environment) {
+        var password = readInitial(user, environment);
+        if (password.indexOf('\ufffd') >= 0) {
+            throw CliException.usage(
+                    "The password for %s has bytes that are not valid text, so no client could send it. %s."
+                            .formatted(
+                                    user,
+                                    file == null
+                                            ? "Use a UTF-8 locale, such as LC_ALL=C.UTF-8"
+                                            : "Save %s as UTF-8".formatted(file)));
+        }
+        return password;
+    }
+
+    /// Like [#readNew], but accepts any text, because the user may exist with this password.
+    public String readInitial(String user, Map<String, String> environment) {
         return configured(environment)
                 .orElseGet(() -> {
                     var first = prompt("Password for %s: ".formatted(user), user);

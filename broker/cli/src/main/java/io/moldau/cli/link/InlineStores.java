@@ -1,7 +1,7 @@
 package io.moldau.cli.link;
 
 import io.moldau.cli.common.CliException;
-import io.moldau.env.TextFile;
+import io.moldau.env.PemFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +13,6 @@ import java.security.cert.Certificate;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Replaces the paths of a client's trust store and key store with their content in PEM format,
@@ -41,7 +40,7 @@ final class InlineStores {
         config.put(prefix + "type", "PEM");
         boolean isTrustStore = store.equals("truststore");
         if (type.equalsIgnoreCase("PEM")) {
-            var text = textOf(file);
+            var text = PemFile.text(file);
             config.put(prefix + (isTrustStore ? "certificates" : "certificate.chain"), text);
             if (!isTrustStore) {
                 config.put(prefix + "key", text);
@@ -63,12 +62,6 @@ final class InlineStores {
             throw CliException.usage(
                     "Cannot read %s as %s (%s): check %stype and the passwords."
                             .formatted(file, type, e.getMessage(), prefix));
-        }
-    }
-
-    private static String textOf(Path file) throws IOException {
-        try (var reader = TextFile.lines(file)) {
-            return reader.lines().collect(Collectors.joining("\n"));
         }
     }
 

@@ -1,11 +1,12 @@
 package io.moldau.cli.schemas;
 
+import io.moldau.broker.records.schema.SchemaFiles;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.cli.text.Table;
-import io.moldau.env.TextFile;
+import io.moldau.env.UnreadableTextException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -89,11 +90,11 @@ abstract class SchemaFileCommand extends RegistryCommand {
             if (Files.size(file) > FILE_BYTES_MAX) {
                 throw CliException.failure("%s is too large for a schema.".formatted(file));
             }
-            try (var reader = TextFile.lines(file)) {
-                return reader.readAllAsString();
-            }
+            return SchemaFiles.text(file);
         } catch (NoSuchFileException _) {
             throw CliException.usage("There is no file %s.".formatted(file));
+        } catch (UnreadableTextException undecodable) {
+            throw CliException.usage("Cannot read %s.".formatted(undecodable.getMessage()));
         } catch (IOException unreadable) {
             throw CodecException.of("Cannot read " + file, unreadable);
         }

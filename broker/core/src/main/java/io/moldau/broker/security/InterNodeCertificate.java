@@ -1,8 +1,8 @@
 package io.moldau.broker.security;
 
 import io.moldau.env.Clock;
+import io.moldau.env.PemFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -33,7 +33,7 @@ final class InterNodeCertificate {
     }
 
     private static Optional<X509Certificate> parse(Path file) {
-        try (var in = Files.newInputStream(file)) {
+        try (var in = PemFile.open(file)) {
             var first = CertificateFactory.getInstance("X.509").generateCertificate(in);
             return Optional.of((X509Certificate) first);
         } catch (IOException | CertificateException unreadable) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.security;
 
+import io.moldau.env.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -75,7 +76,7 @@ public final class KeyStores {
         var names = List.of(inline);
         if (settings.get(location) instanceof String file
                 && names.stream().noneMatch(settings::containsKey)) {
-            var text = new Password(Pem.read(Path.of(file)));
+            var text = new Password(PemFile.text(Path.of(file)));
             names.forEach(name -> settings.put(name, text));
             settings.remove(location);
         }

@@ -1,13 +1,9 @@
 package io.moldau.broker.security;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.peer.PemKeys;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
@@ -39,13 +35,6 @@ final class Pem {
     private static final HexFormat HEX = HexFormat.of();
 
     private Pem() {}
-
-    /// Reads a file in UTF-8, or in UTF-16 if it begins with that byte order mark.
-    static String read(Path file) throws IOException {
-        var bytes = Files.readAllBytes(file);
-        boolean utf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe && (bytes[1] & 0xfe) == 0xfe;
-        return new String(bytes, utf16 ? UTF_16 : UTF_8);
-    }
 
     /// The certificates in `text`, in order.
     static String certificates(String text) throws GeneralSecurityException {

@@ -4,11 +4,12 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.MetricsSettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
+import io.moldau.env.HttpUrl;
+import io.moldau.env.PemFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ record OtlpSettings(
                 .or(() ->
                         config.find(MetricsSettings.OTEL_EXPORTER_OTLP_ENDPOINT)
                                 .map(OtlpSettings::withPath))
-                .map(URI::create);
+                .map(url -> HttpUrl.of(url).toUri());
     }
 
     private static String withPath(String endpoint) {
@@ -124,7 +125,7 @@ record OtlpSettings(
         for (var file : pemFiles.entrySet()) {
             var store = file.getKey().startsWith("ssl.keystore") ? "keystore" : "truststore";
             settings.put("ssl." + store + ".type", DefaultSslEngineFactory.PEM_TYPE);
-            settings.put(file.getKey(), Files.readString(file.getValue()));
+            settings.put(file.getKey(), PemFile.text(file.getValue()));
         }
         try (var factory = new DefaultSslEngineFactory()) {
             factory.configure(new ConfigDef().withClientSslSupport().parse(settings));

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.objectstore.location.StoreRole;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -60,6 +63,14 @@ class AwsEnvironmentTest {
         "endpoint=https://c.test, HTTPS_PROXY=http://me:hunter2@p.test:3128, https://c.test/logs through the proxy p.test in",
         "endpoint=http://c.test, http_proxy=p.test:3128, http://c.test/logs through the proxy p.test in",
         "endpoint=https://c.test, 'HTTPS_PROXY=p.test NO_PROXY=x,.test', https://c.test/logs in",
+        "endpoint=https://c.test, HTTPS_PROXY=p.test no_proxy=c.test:443, https://c.test/logs in",
+        "endpoint=https://c.test, HTTPS_PROXY=p.test no_proxy=c.test:80, https://c.test/logs through",
+        "endpoint=https://c.test, HTTPS_PROXY=p.test NO_PROXY=C.Test., https://c.test/logs in",
+        "endpoint=https://10.1.2.3, HTTPS_PROXY=p.test NO_PROXY=10.0.0.0/8, https://10.1.2.3/logs in",
+        "endpoint=https://10.1.2.3, 'HTTPS_PROXY=p.test NO_PROXY=10.2.0.0/15,::/0,x/8', https://10.1.2.3/logs through",
+        "endpoint=https://[fd00::1], HTTPS_PROXY=p.test NO_PROXY=fd00:0::1, https://[fd00::1]/logs in",
+        "endpoint=https://c.test, https_proxy= HTTPS_PROXY=HTTP://my_proxy:3128/, https://c.test/logs through the proxy my_proxy in",
+        "endpoint=http://my_store:9000, '', http://my_store:9000/logs in",
         "endpoint=https://127.0.0.1, HTTPS_PROXY=p.test, https://127.0.0.1/logs in",
         "aws.conventions.enable=false, AWS_ENDPOINT_URL=https://a.test HTTPS_PROXY=p.test AWS_PROFILE=base, https://logs.s3.us-east-1.amazonaws.com in the region us-east-1"
     })
@@ -88,6 +99,7 @@ class AwsEnvironmentTest {
     @ParameterizedTest
     @CsvSource({
         KEY + "AWS_ENDPOINT_URL=a.test, AWS_ENDPOINT_URL must be an HTTP or HTTPS URL",
+        KEY + "AWS_ENDPOINT_URL=https://my_store, my_store has an underscore",
         KEY + "AWS_CA_BUNDLE=missing.pem, AWS_CA_BUNDLE must be a PEM file",
         KEY + "HTTPS_PROXY=socks5://me:hunter2@p.test, HTTPS_PROXY must be an HTTP URL",
         "AWS_EC2_METADATA_SERVICE_ENDPOINT=http://127.0.0.1:1 AWS_EC2_METADATA_DISABLED=false, needs credentials"
@@ -96,6 +108,20 @@ class AwsEnvironmentTest {
         assertThatThrownBy(() -> own("", variables))
                 .hasMessageContaining(expected)
                 .hasMessageNotContaining("hunter2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8", "UTF-16LE"})
+    void theBundleOfCertificatesMayHaveAByteOrderMark(Charset charset) throws Exception {
+        var cacerts = Path.of(System.getProperty("java.home"), "lib", "security", "cacerts");
+        var store = KeyStore.getInstance(cacerts.toFile(), (char[]) null);
+        byte[] der = store.getCertificate(store.aliases().nextElement()).getEncoded();
+        var pem =
+                "-----BEGIN CERTIFICATE-----\r\n%s\r\n-----END CERTIFICATE-----\r\n"
+                        .formatted(Base64.getMimeEncoder().encodeToString(der));
+        var bundle = Files.writeString(home.resolve("bundle.pem"), "\ufeff" + pem, charset);
+
+        assertThat(own("", KEY + "AWS_CA_BUNDLE=" + bundle).access()).startsWith("https://");
     }
 
     @Test

@@ -58,7 +58,7 @@ public final class InitialUserOptions {
     Optional<AdminLogin> adminLogin(Map<String, String> environment) {
         if (admin != null && login.isEmpty()) {
             var source = new PasswordSource(passwordFile, PASSWORD_VARIABLE, PASSWORD_FILE);
-            login = Optional.of(new AdminLogin(admin, source.readNew(admin, environment)));
+            login = Optional.of(new AdminLogin(admin, source.readInitial(admin, environment)));
         }
         return login;
     }

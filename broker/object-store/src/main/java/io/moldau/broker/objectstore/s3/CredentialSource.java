@@ -1,9 +1,9 @@
 package io.moldau.broker.objectstore.s3;
 
 import io.moldau.env.FailureCauses;
+import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -48,7 +48,7 @@ interface CredentialSource {
         public AwsCredentials fetch(KeyIssuers issuers) throws CredentialsException {
             String token;
             try {
-                token = Files.readString(tokenFile).strip();
+                token = TextFile.text(tokenFile).strip();
             } catch (IOException e) {
                 throw new CredentialsException(
                         "Reading %s failed: %s. Check %s"

@@ -1,8 +1,8 @@
 package io.moldau.broker.objectstore.s3;
 
 import io.moldau.env.FailureCauses;
+import io.moldau.env.PemFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -21,7 +21,7 @@ final class PrivateCa {
     private PrivateCa() {}
 
     static SSLContext sslContext(NamedValue file) {
-        try (var in = Files.newInputStream(Path.of(file.text()))) {
+        try (var in = PemFile.open(Path.of(file.text()))) {
             var certificates =
                     new ArrayList<Certificate>(
                             CertificateFactory.getInstance("X.509").generateCertificates(in));

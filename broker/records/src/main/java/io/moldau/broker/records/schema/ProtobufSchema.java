@@ -78,6 +78,10 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
     @Override
     public PayloadCodec type(@Nullable String name) {
         var all = file.getMessageTypes().stream().flatMap(ProtobufSchema::withNested).toList();
+        if (all.isEmpty()) {
+            throw new CodecException(
+                    "The Protobuf schema has no message type. Check that its file is complete, and that its lines end with line feeds.");
+        }
         var exact = all.stream().filter(type -> type.getFullName().equals(name)).toList();
         var matches =
                 name == null

@@ -4,16 +4,22 @@ import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.ValueBudget;
 import io.moldau.env.TextFile;
+import io.moldau.env.UnreadableTextException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a schema from a user's file.
 public final class SchemaFiles {
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile(
+                    "(?s)\"(?:[^\"\\\\\\n]|\\\\.)*+\"|'(?:[^'\\\\\\n]|\\\\.)*+'|//[^\\n]*|/\\*.*?\\*/");
+
     private SchemaFiles() {}
 
     /// Returns the format that the file's extension implies, or null.
@@ -40,6 +46,8 @@ public final class SchemaFiles {
             return SchemaParser.parse(new SchemaSource(format, text(file), new LinkedHashMap<>()));
         } catch (NoSuchFileException _) {
             throw new CodecException("There is no file %s.".formatted(file));
+        } catch (UnreadableTextException undecodable) {
+            throw new CodecException("Cannot read %s.".formatted(undecodable.getMessage()));
         } catch (IOException unreadable) {
             throw CodecException.of("Cannot read " + file, unreadable);
         } catch (CodecException invalid) {
@@ -60,10 +68,20 @@ public final class SchemaFiles {
         return null;
     }
 
-    private static String text(Path file) throws IOException {
-        try (var reader = TextFile.lines(bounded(file))) {
-            return reader.readAllAsString();
-        }
+    /// Reads the text of a schema.
+    public static String text(Path file) throws IOException {
+        return extension(file).equals("proto")
+                ? TextFile.text(bounded(file), SchemaFiles::withoutComments)
+                : TextFile.text(bounded(file));
+    }
+
+    private static String withoutComments(String proto) {
+        return STRING_OR_COMMENT
+                .matcher(proto)
+                .replaceAll(found ->
+                        found.group().startsWith("/")
+                                ? found.group().replaceAll("[^\n]", "")
+                                : "$0");
     }
 
     private static Path bounded(Path file) throws IOException {
