@@ -193,7 +193,7 @@ class HttpClientsIT {
             }
         }
 
-        var first = throughProxy("/api/v1/topics/wide/export?limit=10");
+        var first = throughProxy("/api/v1/topics/wide/export?from=oldest&limit=10");
         // Percent-encoding makes the target as long as it is with offsets in the millions.
         var cursor = header(first, "X-Moldau-Cursor").getBytes(UTF_8);
         var second =
