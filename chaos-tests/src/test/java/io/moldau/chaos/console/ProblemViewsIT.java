@@ -77,11 +77,17 @@ class ProblemViewsIT {
         return problems;
     }
 
+    private static List<Problem> causes() {
+        var problems = overview();
+        assertThat(problems).filteredOn(Problem::isConsequence).hasSize(1);
+        return problems.stream().filter(problem -> !problem.isConsequence()).toList();
+    }
+
     @Test
     void healthAndTopShowTheProblemsOfTheApi() {
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
-                    var messages = overview().stream().map(Problem::message).toList();
+                    var messages = causes().stream().map(Problem::message).toList();
 
                     var health = run(ExitStatus.UNAVAILABLE, "cluster health");
                     var top =
@@ -118,7 +124,7 @@ class ProblemViewsIT {
         var console = URI.create(nodes.node(1).adminUrl().orElseThrow());
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> {
-                    var expected = overview();
+                    var expected = causes();
 
                     assertThat(script.run(console, _ -> {}))
                             .zipSatisfy(

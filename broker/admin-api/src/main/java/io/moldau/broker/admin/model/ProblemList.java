@@ -407,7 +407,7 @@ public final class ProblemList {
 
     private static Problem withConsequence(Problem cause, List<TopicPartition> affected) {
         var message =
-                "%s Until then, %s fewer in-sync replicas."
+                "%s Meanwhile, %s fewer in-sync replicas."
                         .formatted(cause.message(), subjectOf(affected));
         return new Problem(
                 cause.severity(),

@@ -36,7 +36,7 @@ class ProblemListTest {
                 .filteredOn(problem -> !problem.isConsequence())
                 .extracting(Problem::message)
                 .containsExactly(
-                        "Node 2 is offline: start it, or check its log and its network. Until then, 2 ordinary and 1 internal partitions have fewer in-sync replicas.",
+                        "Node 2 is offline: start it, or check its log and its network. Meanwhile, 2 ordinary and 1 internal partitions have fewer in-sync replicas.",
                         "1 partition has an out-of-sync replica (slow-0). If it does not catch up, find its node with 'moldau topics describe'.");
     }
 
