@@ -74,6 +74,7 @@ class CommandsWithDeadNodeIT {
     private ClusterProcess cluster;
     private BrokerProcess source;
     private KafkaProducer<String, String> transaction;
+    private String registryAddress;
     private String backupId;
     private boolean hasAuthorizer;
     private final List<String> report = new ArrayList<>();
@@ -94,11 +95,16 @@ class CommandsWithDeadNodeIT {
         Files.createDirectory(directory.resolve("store"));
         Files.writeString(directory.resolve("key"), "a2V5".repeat(10) + "a2U=\n");
         Files.writeString(directory.resolve("password"), "a-long-password\n");
+        Files.writeString(directory.resolve("int.avsc"), "\"int\"");
+        Files.writeString(directory.resolve("long.avsc"), "\"long\"");
         Files.writeString(directory.resolve("lines"), "unsent\n");
         Files.writeString(
                 directory.resolve("apply.json"),
                 "{\"topics\": [{\"name\": \"orders\", \"config\": {\"retention.ms\": \"9d\"}}]}");
-        source = AcceptanceSupport.startBroker("dead-node-source");
+        registryAddress = "127.0.0.1:" + AcceptanceSupport.freePort();
+        source =
+                AcceptanceSupport.startBroker(
+                        "dead-node-source", "schema.registry.listen=" + registryAddress);
         cluster =
                 AcceptanceSupport.startCluster(
                         "dead-node",
@@ -106,6 +112,7 @@ class CommandsWithDeadNodeIT {
                         "default.replication.factor=1",
                         "min.insync.replicas=1",
                         "topic.trash.retention.ms=3600000",
+                        "schema.registry.listen=127.0.0.1:0",
                         "remote.log.storage.system.enable=true",
                         "remote.storage.url=" + directory.resolve("store").toUri(),
                         "backup.key.file=" + directory.resolve("key"));
@@ -368,6 +375,7 @@ class CommandsWithDeadNodeIT {
         return line.replace("$BACKUP", String.valueOf(backupId))
                 .replace("$B", "--bootstrap-server " + cluster.bootstrap())
                 .replace("$ADMIN", cluster.adminUri(1).toString())
+                .replace("$REGISTRY", "http://" + registryAddress)
                 .replace("$SOURCE", source.bootstrap())
                 .replace("$DEAD_DATA", cluster.node(3).data().toString())
                 .replace("$DIR", directory.toString());
