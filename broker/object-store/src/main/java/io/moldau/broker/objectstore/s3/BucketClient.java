@@ -224,7 +224,7 @@ public final class BucketClient implements AutoCloseable {
     }
 
     private Endpoint endpoint() {
-        var url = UnderscoreHosts.resolve(config.bucketUrl());
+        var url = http.resolve(config.bucketUrl());
         return Endpoint.builder().endpointUrl(EndpointUrl.fromUri(url)).build();
     }
 
@@ -238,7 +238,7 @@ public final class BucketClient implements AutoCloseable {
             sdk =
                     SdkClients.configure(
                                     S3Client.builder(),
-                                    UnderscoreHosts.resolve(config.endpoint()),
+                                    http.resolve(config.endpoint()),
                                     config.region(),
                                     http)
                             .endpointProvider(_ -> CompletableFuture.completedFuture(endpoint()))

@@ -4,6 +4,7 @@ import io.moldau.env.Clock;
 import io.moldau.env.HttpClientProperties;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -62,6 +63,11 @@ final class HttpTransport implements AutoCloseable {
             throw ProxyException.ofLogin(login.isPresent()); // For a tunnel, the body is null.
         }
         return response;
+    }
+
+    /// See [Proxies#resolve].
+    URI resolve(URI url) {
+        return proxies.resolve(url);
     }
 
     private HttpResponse<byte[]> exchange(

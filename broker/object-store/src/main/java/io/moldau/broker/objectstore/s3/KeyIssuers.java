@@ -155,10 +155,7 @@ final class KeyIssuers implements AutoCloseable {
         var endpoint = service.endpoint();
         try (var sts =
                 SdkClients.configure(
-                                StsClient.builder(),
-                                UnderscoreHosts.resolve(endpoint),
-                                service.region(),
-                                http)
+                                StsClient.builder(), http.resolve(endpoint), service.region(), http)
                         .credentialsProvider(caller)
                         .build()) {
             var issued = request.apply(sts);

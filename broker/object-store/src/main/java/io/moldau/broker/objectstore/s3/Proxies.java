@@ -15,15 +15,31 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Selects the proxy of `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. The JVM's proxy properties take
 /// precedence, and a loopback address has no proxy. The SDK reads these variables only for its own
 /// HTTP clients, and logs a malformed one with its password.
 final class Proxies extends ProxySelector {
     private final AwsEnvironment environment;
+    private final Set<String> exemptAddresses = ConcurrentHashMap.newKeySet();
 
     Proxies(AwsEnvironment environment) {
         this.environment = environment;
+    }
+
+    /// Returns a URL that the SDK accepts; see [UnderscoreHosts]. If its name has no proxy, neither
+    /// has the address that replaces it.
+    URI resolve(URI url) {
+        return replace(url, UnderscoreHosts.resolve(url));
+    }
+
+    URI replace(URI url, URI resolved) {
+        if (!resolved.equals(url) && addressFor(url).isEmpty()) {
+            exemptAddresses.add(resolved.getHost());
+        }
+        return resolved;
     }
 
     /// Returns the proxy that the variables give to a URL.
@@ -33,6 +49,7 @@ final class Proxies extends ProxySelector {
         var url = HttpUrl.of(uri);
         if (System.getProperty(url.scheme() + ".proxyHost") != null
                 || HostPort.isLoopback(url.host())
+                || exemptAddresses.contains(url.host())
                 || variable("no_proxy")
                         .filter(list -> new NoProxyList(list.text()).contains(url))
                         .isPresent()) {
@@ -60,6 +77,9 @@ final class Proxies extends ProxySelector {
     }
 
     private Optional<InetSocketAddress> addressFor(URI url) {
+        if (exemptAddresses.contains(HttpUrl.of(url).host())) {
+            return Optional.empty();
+        }
         return of(url).map(proxy -> InetSocketAddress.createUnresolved(proxy.host(), proxy.port()))
                 .or(() ->
                         getDefault().select(url).stream()
