@@ -44,8 +44,12 @@ public final class Environment {
         return Path.of(get("HOME").orElseGet(() -> System.getProperty("user.home")));
     }
 
+    /// A relative path is ignored, as the XDG specification says. With it, a start in another
+    /// directory would create a new cluster.
     public Path dataHome() {
-        return path("XDG_DATA_HOME").orElseGet(() -> home().resolve(".local", "share"));
+        return path("XDG_DATA_HOME")
+                .filter(Path::isAbsolute)
+                .orElseGet(() -> home().resolve(".local", "share"));
     }
 
     public Path configHome() {

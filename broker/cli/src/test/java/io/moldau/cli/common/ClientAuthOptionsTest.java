@@ -23,7 +23,9 @@ class ClientAuthOptionsTest {
 
     @Test
     void derivesTheSecurityProtocolFromUserAndTrust() throws IOException {
-        var trusted = Files.writeString(directory.resolve("trusted.pem"), "").toString();
+        var trusted =
+                Files.writeString(directory.resolve("trusted.pem"), "-----BEGIN CERTIFICATE-----")
+                        .toString();
 
         assertThat(settings("p", "--user", "edu", "--trust", trusted))
                 .containsEntry("security.protocol", "SASL_SSL")
