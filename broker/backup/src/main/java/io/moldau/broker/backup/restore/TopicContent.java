@@ -70,9 +70,37 @@ record TopicContent(StoredBackup backup, TopicImage topic, List<LogSpan> spans) 
         return firstMs;
     }
 
+    /// Returns true if a transaction was open at the time limit whose markers [#tornCommits] may
+    /// not match: they have no epoch of their own, or its records precede the period that is
+    /// searched.
+    boolean mayMissTornCommits(long untilMs) throws IOException {
+        if (!canTear(untilMs)) {
+            return false;
+        }
+        for (var span : spans) {
+            for (var marker :
+                    span.reachesLimit()
+                            ? span.commitsSince(untilMs - LOOKBACK_MS)
+                            : List.<TransactionSplit.Marker>of()) {
+                if (!marker.isRestored()
+                        && marker.recordsMs() <= untilMs
+                        && (!marker.hasOwnEpoch()
+                                || marker.recordsMs()
+                                        < untilMs - TransactionSplit.MARKER_DELAY_MS_MAX)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean canTear(long untilMs) {
+        return untilMs > 0 && untilMs < begunMs() && spans.size() > 1;
+    }
+
     /// Returns the commit markers whose transactions the time limit would tear.
     List<TransactionSplit.Marker> tornCommits(long untilMs) throws IOException {
-        if (untilMs <= 0 || untilMs >= begunMs() || spans.size() < 2) {
+        if (!canTear(untilMs)) {
             return List.of();
         }
         long earliestMs = untilMs - TransactionSplit.MARKER_DELAY_MS_MAX;

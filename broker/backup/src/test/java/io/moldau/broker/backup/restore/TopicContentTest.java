@@ -25,11 +25,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A backup without recorded times stands for one of an earlier release.
 class TopicContentTest {
-    private static final long BEGUN_MS = 100_000;
+    private long begunMs = 100_000;
 
     @TempDir Path root;
     private BackupFixture fixture;
@@ -64,9 +65,9 @@ class TopicContentTest {
                             "orders",
                             log.build(),
                             List.of());
-            spans.add(LogSpan.of(objects, reader, BEGUN_MS));
+            spans.add(LogSpan.of(objects, reader, begunMs));
         }
-        var manifest = Backup.newBuilder().setBegunMs(BEGUN_MS).build();
+        var manifest = Backup.newBuilder().setBegunMs(begunMs).build();
         return new TopicContent(
                 new StoredBackup(fixture.store, manifest, new MetadataState(), new TreeMap<>()),
                 new TopicImage(BackupFixture.TOPIC_ID, "orders", List.of()),
@@ -113,6 +114,34 @@ class TopicContentTest {
                 .allSatisfy(piece ->
                         assertThat(next.getMaxTimestampsMsMap())
                                 .containsEntry(piece.getEndOffset(), 999 + piece.getEndOffset()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 30000, true", "1, 30000, false", "0, 40000, false"})
+    void aMatchOfMarkersThatCanFailIsReported(int markerEpoch, long untilMs, boolean isUncertain)
+            throws IOException {
+        write(left, 0, 10_000);
+        write(right, 0, 10_000);
+        commit(left, markerEpoch, 10_010);
+        commit(right, markerEpoch, 40_000);
+
+        var content = until(untilMs, upload(left, true), upload(right, true));
+
+        assertThat(content.mayMissTornCommits(untilMs)).isEqualTo(isUncertain);
+    }
+
+    @Test
+    void aTransactionThatIsOlderThanTheSearchIsReported() throws IOException {
+        begunMs = 1_000_000;
+        write(left, 0, 10_000);
+        write(right, 0, 10_000);
+        commit(left, 1, 10_010);
+        commit(right, 1, 400_000);
+
+        assertThat(
+                        until(350_000, upload(left, true), upload(right, true))
+                                .mayMissTornCommits(350_000))
+                .isTrue();
     }
 
     @ParameterizedTest
