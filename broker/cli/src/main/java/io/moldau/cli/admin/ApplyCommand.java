@@ -99,6 +99,7 @@ public final class ApplyCommand extends FormattedCommand {
     private record Outcome(EntryType type, String name, String result, String message) {}
 
     private final Set<Outcome> outcomes = new LinkedHashSet<>();
+    private final ApplyPrediction prediction = new ApplyPrediction();
     private List<Topic> topics;
     private final Map<String, String> passwordsByUser = new LinkedHashMap<>();
     private final Map<String, List<AclBinding>> aclsByPrincipal = new LinkedHashMap<>();
@@ -272,6 +273,9 @@ public final class ApplyCommand extends FormattedCommand {
                         Lookups.topic(admin, wanted.name()),
                         UnknownTopicOrPartitionException.class);
         if (existing.isEmpty()) {
+            if (dryRun) {
+                prediction.checkName(wanted.name());
+            }
             admin.createTopics(List.of(wanted), new CreateTopicsOptions().validateOnly(dryRun))
                     .all()
                     .get();
@@ -288,6 +292,7 @@ public final class ApplyCommand extends FormattedCommand {
 
     private void setPassword(Admin admin, String user, String password) throws Exception {
         if (dryRun) {
+            ApplyPrediction.checkAlter(admin);
             boolean exists = admin.describeUserScramCredentials().users().get().contains(user);
             var message =
                     exists
@@ -382,6 +387,7 @@ public final class ApplyCommand extends FormattedCommand {
         missing.removeAll(existing);
         var surplus = existing.stream().filter(acl -> !wanted.contains(acl)).toList();
         if (dryRun) {
+            ApplyPrediction.checkAcls(admin, missing, surplus);
             missing.forEach(acl -> planAcl(WOULD_CHANGE, "add", acl));
             surplus.forEach(acl -> planAcl(WOULD_REMOVE, "remove", acl));
             return;

@@ -126,6 +126,25 @@ class ApplyCommandTest {
     }
 
     @Test
+    void dryRunPredictsACollisionAndAnInvalidAcl() throws IOException {
+        var resources =
+                file(
+                        """
+                        {'topics': [{'name': 'twin.x'}, {'name': 'twin_x'}],
+                         'users': [{'name': 'roaming', 'acls': [{'topic': 'twin.x', 'host': 'a.test', 'operations': ['Read']}]}]}
+                        """);
+
+        var result = run("apply --dry-run " + resources);
+
+        assertThat(result.status()).isOne();
+        assertThat(result.text())
+                .contains(
+                        "Could not apply the topic twin_x",
+                        "Could not apply the ACLs of User:roaming")
+                .containsOnlyOnce("Would");
+    }
+
+    @Test
     void reportsTheChangesThatItDoesNotMake() throws IOException {
         run("topics create kept -p 2").assertSuccess();
 
