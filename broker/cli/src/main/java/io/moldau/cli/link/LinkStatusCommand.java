@@ -87,6 +87,9 @@ final class LinkStatusCommand extends NamedLinkCommand {
     }
 
     private static String progressOf(LinkProgress summary) {
+        if (summary.condition() == LinkCondition.PROMOTED) {
+            return "Nothing is copied any more. 'moldau link verify' shows whether the source has records that this cluster lacks.";
+        }
         var lag = summary.lagRecords();
         if (lag == null) {
             return "waiting for the first reports of the partitions";
@@ -129,7 +132,12 @@ final class LinkStatusCommand extends NamedLinkCommand {
         out.println("Link %s from %s: %s%s".formatted(name(), source, state, throttle));
         out.println(progressOf(summary));
         if (!summary.topics().isEmpty()) {
-            out.print("\n" + tableOf(summary).asText(session()::bold));
+            // The lag of a promoted topic is 0 only because nothing is due.
+            var table =
+                    summary.condition() == LinkCondition.PROMOTED
+                            ? namesOf(summary).build()
+                            : tableOf(summary);
+            out.print("\n" + table.asText(session()::bold));
         }
         var problems = summary.problems();
         var notices = summary.notices();
@@ -157,11 +165,15 @@ final class LinkStatusCommand extends NamedLinkCommand {
         printJson(status);
     }
 
-    private static Table tableOf(LinkProgress all) {
+    private static Table.Builder<LinkedTopic> namesOf(LinkProgress all) {
         return Table.of(all.topics())
                 .column("topic", LinkedTopic::getName)
                 .column("state", topic -> all.of(topic).condition().displayName())
-                .column("partitions", LinkedTopic::getProgressCount)
+                .column("partitions", LinkedTopic::getProgressCount);
+    }
+
+    private static Table tableOf(LinkProgress all) {
+        return namesOf(all)
                 .column("percent", topic -> all.of(topic).percent())
                 .column("lagRecords", topic -> all.of(topic).lagRecords())
                 .column("lagSeconds", topic -> all.of(topic).lagSeconds())

@@ -109,6 +109,15 @@ class LinkFailoverTest {
     }
 
     @Test
+    void theStatusOfAForcedPromotionClaimsNoCompleteCopy() {
+        target.run("link promote old --force");
+
+        assertThat(target.attempt("link status old").text())
+                .contains("link verify")
+                .doesNotContain("no lag", "100", "LOST");
+    }
+
+    @Test
     void reverseIsUnconfirmedWhileTheSourceIsDown() {
         target.run("link promote old --force");
         source.close();
