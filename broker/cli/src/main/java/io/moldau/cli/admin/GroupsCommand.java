@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -159,7 +160,14 @@ public final class GroupsCommand extends CommandGroup {
             }
             var partitions = new TreeSet<>(BY_NAME);
             partitions.addAll(committed.keySet());
-            partitions.addAll(owners.keySet());
+            if (!committed.keySet().containsAll(owners.keySet())) {
+                // As in Kafka, the assignment of a classic group also has topics that ACLs hide.
+                var visible =
+                        admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+                owners.keySet().stream()
+                        .filter(each -> visible.contains(each.topic()))
+                        .forEach(partitions::add);
+            }
 
             var offline = new OfflinePartitions();
             var starts = OffsetLookups.startOffsets(admin, partitions, offline);

@@ -91,6 +91,9 @@ public interface ClientConnection {
     /// @param topicId one of the request's topics
     default void onFetch(Uuid topicId, boolean readCommitted) {}
 
+    /// Records that the response to a Fetch has records.
+    default void onRecordsFetched() {}
+
     /// The client's `controller_mutation_rate` for the request that is being handled.
     default MutationQuota mutationQuota() {
         return MutationQuota.UNLIMITED;

@@ -66,6 +66,7 @@ final class ConnectionStats {
                         connection.clientAddress().getAddress().getHostAddress(),
                         fetch.topicId(),
                         fetch.readCommitted(),
+                        connection.hasFetchedRecords(),
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fetch.atNanos()),
                         last != null && last.isPrevailing() ? throttleTimeMs() : 0);
     }

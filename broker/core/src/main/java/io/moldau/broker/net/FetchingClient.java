@@ -7,6 +7,7 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @param host its IP address
 /// @param topicId one of the topics of its last fetch
+/// @param hasRecords whether a Fetch has ever returned some
 /// @param idleMs the time since that fetch arrived
 /// @param throttleTimeMs the length of its pauses if they take most of its time, otherwise 0
 @NullMarked
@@ -15,5 +16,6 @@ public record FetchingClient(
         String host,
         Uuid topicId,
         boolean readCommitted,
+        boolean hasRecords,
         long idleMs,
         long throttleTimeMs) {}

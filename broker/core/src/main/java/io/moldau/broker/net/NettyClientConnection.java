@@ -39,6 +39,7 @@ final class NettyClientConnection implements ClientConnection {
     private FetchQuota fetchQuota = FetchQuota.UNLIMITED;
     private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
     private volatile @Nullable LastFetch lastFetch;
+    private volatile boolean hasFetchedRecords;
     private volatile String softwareName = "unknown";
     private volatile String softwareVersion = "unknown";
 
@@ -145,6 +146,15 @@ final class NettyClientConnection implements ClientConnection {
     @Override
     public void onFetch(Uuid topicId, boolean readCommitted) {
         lastFetch = new LastFetch(topicId, readCommitted, System.nanoTime());
+    }
+
+    @Override
+    public void onRecordsFetched() {
+        hasFetchedRecords = true;
+    }
+
+    boolean hasFetchedRecords() {
+        return hasFetchedRecords;
     }
 
     @Nullable LastFetch lastFetch() {

@@ -22,9 +22,9 @@ import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.MetricsReport;
 import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.records.LocalStrays;
+import io.moldau.broker.admin.report.GroupProgressReporter;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
-import io.moldau.broker.admin.report.ProgressReporter;
 import io.moldau.broker.admin.report.TieringReporter;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
@@ -334,7 +334,7 @@ final class AdminApi implements RouteSecurity {
         local.serve(NodeQueries.OFFSETS, request -> reporter.offsets(request.group()));
         local.serve(NodeQueries.REBALANCES, request -> reporter.rebalances(request.group()));
         var progress =
-                new ProgressReporter(
+                new GroupProgressReporter(
                         lagSampler.history(), network.server(), node.quorum()::image, node.clock());
         local.serve(NodeQueries.PROGRESS, progress::report);
         local.serve(NodeQueries.EXPIRY, request -> reporter.expiry(request.group()));

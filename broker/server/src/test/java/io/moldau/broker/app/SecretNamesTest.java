@@ -14,6 +14,7 @@ import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.deadletter.DeadLetter;
+import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.proto.admin.PageRequest;
@@ -195,6 +196,27 @@ class SecretNamesTest {
     static void stop() {
         producer.close(Duration.ZERO);
         nodes.close();
+    }
+
+    @Test
+    void groupsDescribeOmitsTheHiddenTopicsOfAClassicGroup() throws IOException {
+        var password = Files.writeString(directory.resolve("password"), PASSWORD);
+        try (var member = nodes.clients().with("group.id", "known-classic").consumer()) {
+            member.subscribe(List.of(TOPIC));
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .until(() -> {
+                        member.poll(POLL);
+                        return !member.assignment().isEmpty();
+                    });
+
+            var result =
+                    CommandResult.of(
+                            "groups describe known-classic --user guest --password-file %s -b %s"
+                                    .formatted(password, nodes.bootstrap()));
+
+            assertThat(result.assertSuccess()).contains("1 member").doesNotContain(SECRET);
+        }
     }
 
     private static String get(ApiTestClient client, String target) {

@@ -241,6 +241,7 @@ public final class NodeQueries {
             String clientId,
             String host,
             boolean readCommitted,
+            boolean hasRecords,
             long idleMs,
             long throttleTimeMs) {}
 

@@ -20,9 +20,6 @@ import org.jspecify.annotations.NullMarked;
 /// Gives each partition of a group one [LagCause].
 @NullMarked
 public final class LagDiagnosis {
-    /// Healthy producers keep a transaction open for less.
-    private static final long TRANSACTION_MS_MAX = 10_000;
-
     /// A partition is hot if it gets this multiple of the average of its topic's others.
     private static final int HOT_FACTOR = 3;
 
@@ -100,9 +97,7 @@ public final class LagDiagnosis {
         }
         if (partition.waitsForTransaction()) {
             var transaction = partition.transaction();
-            if (transaction == null
-                    ? partition.isLate()
-                    : transaction.ageMs() >= TRANSACTION_MS_MAX) {
+            if (transaction == null ? partition.isLate() : transaction.isLong()) {
                 return LagCause.OPEN_TRANSACTION;
             }
         }
@@ -124,6 +119,8 @@ public final class LagDiagnosis {
     private boolean isConsumedWithoutMember(PartitionFacts partition) {
         return rebalances.sinceLastMs() > 2 * LagHistory.WINDOW_MS
                 && (partition.hasAdvanced()
+                        || partition.hasRecentCommit(rebalances.nowMs())
+                        || unlessRecent(partition) == LagCause.NONE
                         || (partition.isLate() && progressOf(partition).advancesLate()));
     }
 
@@ -138,8 +135,13 @@ public final class LagDiagnosis {
                         ? LagCause.UNKNOWN
                         : LagCause.STUCK_MEMBER;
         if (partition.offset() == null) {
-            // Many clients commit only the partitions from which they have received a record.
-            return member.hasCommitted() ? LagCause.NONE : stuck;
+            // A consumer may start at the end, and commit only after it has received a record.
+            var fetcher = partition.fetcher();
+            boolean hasWork =
+                    Objects.requireNonNull(partition.log()).hasLateRecords()
+                            || (!member.hasCommitted()
+                                    && (fetcher == null || fetcher.hasRecords()));
+            return hasWork ? stuck : LagCause.NONE;
         }
         return switch (partition.trend()) {
             case CURRENT, UNKNOWN -> unlessRecent(partition);
@@ -178,7 +180,10 @@ public final class LagDiagnosis {
         }
         var messages = new LagMessages(rebalances, this::loadOf);
         return byCause.isEmpty()
-                ? List.of(messages.finding(LagCause.NONE, List.of()))
+                ? List.of(
+                        messages.finding(
+                                rebalances.areRepeating() ? LagCause.REBALANCES : LagCause.NONE,
+                                List.of()))
                 : byCause.entrySet().stream()
                         .sorted(
                                 Comparator.comparingLong(each ->

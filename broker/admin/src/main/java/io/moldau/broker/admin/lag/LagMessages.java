@@ -51,7 +51,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                     case NONE ->
                             new Text(
                                     affected.isEmpty()
-                                            ? "The group has no offsets and no assigned partitions."
+                                            ? "The group has no offsets and no assigned partitions in the topics that you may describe."
                                             : "The lag is %s, all from the last %s."
                                                     .formatted(
                                                             records(
@@ -165,7 +165,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                 seconds(transaction.get().ageMs()),
                                 seconds(transaction.get().timeoutMs()),
                                 blocked),
-                "Check its producer. Wait for the timeout, or run 'moldau transactions abort %s', which also fences the producer."
+                "Make its producer commit. If that is gone for good, run 'moldau transactions abort %s'. An abort or a timeout discards the records, which a job such as Flink's may not write again."
                         .formatted(id != null && id.matches("\\w[\\w.:-]*") ? id : "ID"));
     }
 
@@ -210,10 +210,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                         ? ""
                                         : " The same holds for %s more of the members."
                                                 .formatted(others)),
-                worst.offset() == null
-                        ? advice
-                                + " A new consumer that starts at the end commits only after a new record."
-                        : advice);
+                advice);
     }
 
     private Text hot(PartitionFacts worst) {
@@ -237,7 +234,10 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                 ? owner(worst) + " commits, but too slowly. "
                                 : "The members commit, but too slowly. ")
                         + pace(affected),
-                isShared || owners < affected.size()
+                isShared
+                                || affected.stream()
+                                        .anyMatch(each ->
+                                                each.owner() == null || each.sharesItsOwner())
                         ? "Make the processing faster, or add members%s."
                                 .formatted(isShared ? "" : ", up to one per partition")
                         : "Make the processing faster. Each lagging partition already has a member of its own, so more members need more partitions.");
@@ -272,6 +272,9 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
     }
 
     private static String unread(List<PartitionFacts> affected) {
+        if (affected.isEmpty()) {
+            return "It has committed no offset.";
+        }
         return "The lag of %s is %s%s."
                 .formatted(
                         names(affected),

@@ -30,10 +30,17 @@ public record PartitionFacts(
 
     /// @param stable the last stable offset
     /// @param end the high watermark
-    public record Log(long start, long stable, long end) {}
+    /// @param hasLateRecords for a partition without an offset, whether a record was written after
+    ///   the last rebalance and before the window
+    public record Log(long start, long stable, long end, boolean hasLateRecords) {}
 
     /// @param id null if the user may not describe it
-    public record Transaction(@Nullable String id, long ageMs, long timeoutMs) {}
+    public record Transaction(@Nullable String id, long ageMs, long timeoutMs) {
+        /// A healthy producer, such as Flink's, keeps one open for its whole commit interval.
+        boolean isLong() {
+            return ageMs >= Math.min(LagHistory.WINDOW_MS, timeoutMs / 2);
+        }
+    }
 
     /// Without an offset, returns all records of the partition.
     long lag() {
@@ -98,6 +105,19 @@ public record PartitionFacts(
 
     private static Double rate(long offsets, EarlierOffsets since) {
         return Math.max(0, offsets) * 1000.0 / since.ageMs();
+    }
+
+    boolean hasRecentCommit(long nowMs) {
+        return offset != null
+                && offset.committedAtMs() != null
+                && nowMs - offset.committedAtMs() < LagHistory.WINDOW_MS;
+    }
+
+    /// Returns true if more members could take some of the owner's partitions.
+    boolean sharesItsOwner() {
+        return owner != null
+                && owner.assignment().stream().mapToInt(topic -> topic.partitions().size()).sum()
+                        > 1;
     }
 
     /// Is empty without an owner.

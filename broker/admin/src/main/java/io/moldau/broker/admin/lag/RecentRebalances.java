@@ -17,6 +17,7 @@ record RecentRebalances(List<Rebalance> all, boolean isRunning, long nowMs) {
     static final long POLL_PERIOD_MS = 900_000;
 
     private static final long QUIET_MS = 120_000;
+    private static final long SECOND_ROUND_MS = 60_000;
     private static final int REPEATS_MIN = 3;
     private static final Set<String> JOINS = Set.of("joined", "restarted");
     private static final Set<String> LEAVES = Set.of("left", "timed_out", "stopped_polling");
@@ -49,11 +50,26 @@ record RecentRebalances(List<Rebalance> all, boolean isRunning, long nowMs) {
         return count(POLL_PERIOD_MS, Set.of("stopped_polling")) >= 2;
     }
 
+    /// Omits the second round of a cooperative rebalance, which follows each join or leave.
+    private long changes() {
+        long changes = 0;
+        long memberChangeMs = 0;
+        for (var each : all) {
+            if (has(each, JOINS) || has(each, LEAVES)) {
+                memberChangeMs = each.atMs();
+            } else if (has(each, CHANGES)
+                    && nowMs - each.atMs() <= PERIOD_MS
+                    && each.atMs() - memberChangeMs > SECOND_ROUND_MS) {
+                changes++;
+            }
+        }
+        return changes;
+    }
+
     /// Members that only join, or only leave, are a change of the application's size.
     boolean areRepeating() {
         long returns = Math.min(count(PERIOD_MS, JOINS), count(PERIOD_MS, LEAVES));
         return membersStopPolling()
-                || (returns + count(PERIOD_MS, CHANGES) >= REPEATS_MIN
-                        && sinceLastMs() <= QUIET_MS);
+                || (returns + changes() >= REPEATS_MIN && sinceLastMs() <= QUIET_MS);
     }
 }

@@ -14,8 +14,10 @@ import io.moldau.broker.admin.lag.PartitionFacts;
 import io.moldau.broker.admin.model.GroupModel.GroupMember;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
+import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.LagModel.LagSample;
+import io.moldau.broker.traffic.LagHistory;
 import io.moldau.broker.traffic.TrafficHistory;
 import io.moldau.env.Clock;
 import io.moldau.metadata.NodeImage;
@@ -40,6 +42,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record LagExplainer(Clock clock) {
     private static final long SAMPLING_MS = 1_000;
+
+    /// The assumed age of an assignment whose rebalance is not recorded.
+    private static final long UNKNOWN_MEMBERSHIP_MS = 600_000;
+
     private static final Comparator<Fetcher> PREFERRED =
             Comparator.comparing((Fetcher each) -> each.throttleTimeMs() == 0)
                     .thenComparingLong(Fetcher::idleMs);
@@ -76,10 +82,11 @@ record LagExplainer(Clock clock) {
                                                 .map(GroupMember::clientId)
                                                 .distinct()
                                                 .toList()));
-        var logs = logsOf(call, names);
+        long nowMs = clock.wallMs();
+        var uncommitted = names.stream().filter(name -> !offsets.containsKey(name)).toList();
+        var logs = logsOf(call, names, withLateRecords(call, uncommitted, rebalances, nowMs));
         var earlier = earlierOffsets(reports);
         var fetchers = fetchersOf(reports);
-        long nowMs = clock.wallMs();
         var transactions = transactionsOf(call, nowMs);
         var facts = new ArrayList<PartitionFacts>();
         for (var name : names) {
@@ -123,9 +130,28 @@ record LagExplainer(Clock clock) {
         return owners;
     }
 
+    /// Partitions without an offset are not sampled, so this relies on the timestamps.
+    private static Set<TopicPartition> withLateRecords(
+            ApiCall call, List<TopicPartition> partitions, List<Rebalance> rebalances, long nowMs) {
+        long fromMs =
+                rebalances.isEmpty() ? nowMs - UNKNOWN_MEMBERSHIP_MS : rebalances.getLast().atMs();
+        long toMs = nowMs - LagHistory.WINDOW_MS;
+        if (fromMs >= toMs) {
+            return Set.of();
+        }
+        var first = new HashMap<>(LogOffsets.since(call, partitions, fromMs).offsets());
+        first.values().removeIf(offset -> offset < 0);
+        var recent = LogOffsets.since(call, first.keySet(), toMs).offsets();
+        first.entrySet()
+                .removeIf(each ->
+                        each.getValue()
+                                .equals(recent.getOrDefault(each.getKey(), each.getValue())));
+        return first.keySet();
+    }
+
     /// Asks each leader again only if it has responded, so that a paused one costs one timeout.
     private static Map<TopicPartition, PartitionFacts.Log> logsOf(
-            ApiCall call, Set<TopicPartition> names) {
+            ApiCall call, Set<TopicPartition> names, Set<TopicPartition> withLateRecords) {
         var starts = LogOffsets.starts(call, names);
         // In this order, the last stable offset is never above the end.
         var stable = LogOffsets.stable(call, starts.offsets().keySet());
@@ -135,7 +161,11 @@ record LagExplainer(Clock clock) {
                 .forEach((name, end) ->
                         logs.put(
                                 name,
-                                new PartitionFacts.Log(starts.get(name), stable.get(name), end)));
+                                new PartitionFacts.Log(
+                                        starts.get(name),
+                                        stable.get(name),
+                                        end,
+                                        withLateRecords.contains(name))));
         return logs;
     }
 

@@ -358,6 +358,9 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                 }
             }
             quota.record(recordBytes);
+            if (recordBytes > 0) {
+                context.connection().onRecordsFetched();
+            }
             hints.writeTo((id, host, port, rack) ->
                     response.nodeEndpoints()
                             .add(

@@ -15,7 +15,7 @@ public record RebalanceReason(Kind kind, String memberId, String clientId, Strin
         CAME_BACK(""),
         RESTARTED(
                 "Set a unique group.instance.id for each consumer, so that a consumer that restarts"
-                        + " within its session timeout keeps its partitions."),
+                        + " within its session timeout keeps its partitions. If it did not restart, it has probably exceeded max.poll.interval.ms, which not all clients report."),
         LEFT(""),
         STOPPED_POLLING(
                 "Processing the records took longer than max.poll.interval.ms: reduce"

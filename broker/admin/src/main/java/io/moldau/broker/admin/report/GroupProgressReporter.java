@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 /// Reports what only this node knows of a group's progress: earlier lags, and the fetches of its
 /// clients.
 @NullMarked
-public record ProgressReporter(
+public record GroupProgressReporter(
         LagHistory history, SocketServer server, Supplier<ClusterImage> image, Clock clock) {
     public ProgressReport report(ProgressRequest request) {
         history.watch(request.group());
@@ -70,6 +70,7 @@ public record ProgressReporter(
                                 each.clientId(),
                                 each.host(),
                                 each.readCommitted(),
+                                each.hasRecords(),
                                 each.idleMs(),
                                 each.throttleTimeMs()))
                 .toList();
