@@ -212,7 +212,7 @@ class SecretNamesTest {
 
             var result =
                     CommandResult.of(
-                            "groups describe known-classic --user guest --password-file %s -b %s"
+                            "groups describe known-classic --user guest --user-password-file %s -b %s"
                                     .formatted(password, nodes.bootstrap()));
 
             assertThat(result.assertSuccess()).contains("1 member").doesNotContain(SECRET);
