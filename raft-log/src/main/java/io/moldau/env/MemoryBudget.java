@@ -4,8 +4,8 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/// Divides a node's memory among everything that clients can make grow. The rest of the heap and of
-/// the direct memory is the reserve for small requests, replication, heartbeats and the garbage
+/// Divides a node's memory among the uses that clients can make large. The rest of the heap and of
+/// the direct memory is for small requests, replication, bounded histories and the garbage
 /// collector.
 public final class MemoryBudget {
     private static final long MB = 1024 * 1024;
