@@ -64,6 +64,7 @@ record LagExplainer(Clock clock) {
                 .forEach(offset ->
                         offsets.put(
                                 new TopicPartition(offset.topic(), offset.partition()), offset));
+        offsets.values().removeIf(offset -> offset.offset() < 0); // A new share partition.
         var names = new HashSet<>(offsets.keySet());
         names.addAll(owners.keySet());
         names.removeIf(name -> call.image().partition(name.topic(), name.partition()) == null);
