@@ -165,7 +165,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                 seconds(transaction.get().ageMs()),
                                 seconds(transaction.get().timeoutMs()),
                                 blocked),
-                "Make its producer commit. If that is gone for good, run 'moldau transactions abort %s'. An abort or a timeout discards the records, which a job such as Flink's may not write again."
+                "Make its producer commit. If that producer will not return, run 'moldau transactions abort %s'. An abort or a timeout discards the records, which a job such as Flink's may not write again."
                         .formatted(id != null && id.matches("\\w[\\w.:-]*") ? id : "ID"));
     }
 
