@@ -158,7 +158,7 @@ class RestoreFailureIT {
 
         old.launchRestore(options(), Map.of());
 
-        assertExits(old, 5, "has topics, groups or transactions of its own");
+        assertExits(old, 5, "has topics, groups, transactions or schemas of its own");
         assertThat(StoreFiles.fingerprints(old.data())).isEqualTo(before);
     }
 
