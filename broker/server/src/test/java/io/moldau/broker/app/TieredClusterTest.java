@@ -140,7 +140,8 @@ class TieredClusterTest {
         clients.produce("behind", 0, 5);
         nodes.stop(2);
         try (var current = TieredClients.of(nodes.node(1), nodes.node(3))) {
-            current.produce("behind", 5, 35);
+            // The first upload closes the active segment at any offset, so up to ten records stay.
+            current.produce("behind", 5, 40);
             current.awaitLocalStart("behind", 30);
             for (var object :
                     TieredClients.segments(directory.resolve("store"), nodes.node(1), "behind")) {

@@ -152,7 +152,8 @@ class TieredRestartTest {
         assertThat(TieredClients.segments(other, node, "orders")).isEmpty();
         assertThat(clients.offset("orders", OffsetSpec.earliestLocal())).isEqualTo(20);
         stop();
-        start(store);
+        // A segment from before the start may wait for the check of its time index.
+        start(store, Map.of("log.retention.check.interval.ms", "100"), Clock.system());
         clients.awaitLocalStart("orders", 40);
         assertRecords(45);
     }
