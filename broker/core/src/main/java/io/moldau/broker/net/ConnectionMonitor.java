@@ -74,7 +74,8 @@ final class ConnectionMonitor {
                         .addKeyValue("api", request.context.apiKey())
                         .addKeyValue("client", request.context.connection().clientAddress())
                         .addKeyValue("clientId", request.context.clientId())
-                        .log("a request is overdue: the node is overloaded or waits for a disk");
+                        .log(
+                                "a request is overdue: the node is overloaded, was paused or waits for a disk");
             }
         }
         overdueRequests = count;
