@@ -39,7 +39,7 @@ class DocumentedTestsTest {
 
     @Test
     void everyGuaranteeNamesATest() throws IOException {
-        assertThat(tableRows(DOCS.resolve("concepts/guarantees.md"), "# Guarantees"))
+        assertThat(tableRows(DOCS.resolve("concepts/guarantees.md"), "## Tests"))
                 .isNotEmpty()
                 .allMatch(TEST.asPredicate());
     }
