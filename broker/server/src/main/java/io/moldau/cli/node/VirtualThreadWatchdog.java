@@ -45,13 +45,29 @@ final class VirtualThreadWatchdog implements Runnable {
         }
     }
 
-    /// The scheduler creates a carrier only when a thread is submitted, so each round has a probe.
     private static void addCarriersUntilProbeRuns(VirtualThreadSchedulerMXBean scheduler)
             throws InterruptedException {
-        // A thread is a task that does nothing. A lambda would have to be linked first.
-        while (!Thread.startVirtualThread(new Thread()).join(Duration.ofMillis(INTERVAL_MS))) {
+        var probe = startEmptyThread();
+        while (!probe.join(Duration.ofMillis(INTERVAL_MS))) {
             int carriers = scheduler.getParallelism();
             scheduler.setParallelism(Math.max(carriers, Math.min(2 * carriers, CARRIERS_MAX)));
+            activateCarrier(scheduler, probe);
         }
+    }
+
+    /// A higher parallelism starts no carrier. The scheduler does so only when a submitted thread
+    /// finds its queue nearly empty or full, so this fills the queue.
+    private static void activateCarrier(VirtualThreadSchedulerMXBean scheduler, Thread probe) {
+        int mounted = scheduler.getMountedVirtualThreadCount();
+        while (mounted < scheduler.getParallelism()
+                && scheduler.getMountedVirtualThreadCount() == mounted
+                && probe.isAlive()) {
+            startEmptyThread();
+        }
+    }
+
+    /// A thread is a task that does nothing. A lambda would have to be linked first.
+    private static Thread startEmptyThread() {
+        return Thread.startVirtualThread(new Thread());
     }
 }

@@ -17,7 +17,7 @@ class VirtualThreadWatchdogTest {
         var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
         int carriers = scheduler.getParallelism();
         var occupied = new CountDownLatch(carriers);
-        var watchdog = VirtualThreadWatchdog.start();
+        Thread watchdog = null;
         try {
             for (int i = 0; i < carriers; i++) {
                 Thread.startVirtualThread(() -> {
@@ -29,14 +29,31 @@ class VirtualThreadWatchdogTest {
             }
             occupied.await();
 
+            fillSubmissionQueues();
             var releasing = Thread.startVirtualThread(() -> isReleased = true);
+            watchdog = VirtualThreadWatchdog.start();
 
             assertThat(releasing.join(Duration.ofMinutes(1))).isTrue();
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> scheduler.getParallelism() == carriers);
         } finally {
             isReleased = true;
-            watchdog.interrupt();
+            if (watchdog != null) {
+                watchdog.interrupt();
+            }
+        }
+    }
+
+    /// The scheduler spreads platform threads over its queues, and a queue that is not empty takes
+    /// a further virtual thread without starting a carrier.
+    private static void fillSubmissionQueues() throws InterruptedException {
+        for (int i = 0; i < 500; i++) {
+            Thread.ofPlatform()
+                    .start(() -> {
+                        Thread.startVirtualThread(() -> {});
+                        Thread.startVirtualThread(() -> {});
+                    })
+                    .join();
         }
     }
 }
