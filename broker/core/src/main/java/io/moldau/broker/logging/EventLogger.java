@@ -4,6 +4,7 @@ import io.moldau.broker.logging.compat.LegacyLogKeys;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Marker;
 import org.slf4j.event.KeyValuePair;
@@ -19,10 +20,16 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
     private static final long serialVersionUID = 1;
 
     private final transient LogOutput output;
+    private final transient Supplier<LogThreshold> rootThreshold;
     private volatile LogThreshold threshold;
 
-    EventLogger(String name, LogOutput output, LogThreshold threshold) {
+    EventLogger(
+            String name,
+            LogOutput output,
+            LogThreshold threshold,
+            Supplier<LogThreshold> rootThreshold) {
         this.name = name;
+        this.rootThreshold = rootThreshold;
         this.output = output;
         this.threshold = threshold;
     }
@@ -92,8 +99,12 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
 
     private void write(
             Level level, String message, List<KeyValuePair> keyValues, Throwable failure) {
-        var text = String.valueOf(message);
         var shown = level == Level.WARN && hasRoutineWarnings(name) ? Level.INFO : level;
+        // Ratis's own level is WARN by default, so the root's level also admits a lowered event.
+        if (shown != level && !isInfoEnabled() && !rootThreshold.get().isEnabled(shown)) {
+            return;
+        }
+        var text = String.valueOf(message);
         output.write(
                 new LogEvent(
                         System.currentTimeMillis(),

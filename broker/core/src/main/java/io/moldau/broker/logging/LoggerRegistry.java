@@ -41,7 +41,9 @@ final class LoggerRegistry {
     }
 
     EventLogger logger(String name, LogOutput output) {
-        return loggers.computeIfAbsent(name, _ -> new EventLogger(name, output, thresholdOf(name)));
+        return loggers.computeIfAbsent(
+                name,
+                _ -> new EventLogger(name, output, thresholdOf(name), () -> configured.get(ROOT)));
     }
 
     Map<String, EventLogger> loggers() {

@@ -48,7 +48,7 @@ class LoggingTest {
     private static EventLogger limitedLogger(String name, LogThreshold threshold) {
         var output = new LogOutput(Logging.Format.TEXT);
         output.limitRepetitions();
-        return new EventLogger(name, output, threshold);
+        return new EventLogger(name, output, threshold, () -> LogThreshold.INFO);
     }
 
     @Test
@@ -72,6 +72,19 @@ class LoggingTest {
         assertThat(lines())
                 .containsPattern("INFO .*stale leader")
                 .containsPattern("WARN .*corrupt file");
+    }
+
+    @Test
+    void theLevelWarnOmitsTheRoutineWarningsOfRatis() {
+        var registry = new LoggerRegistry();
+        var logger =
+                registry.logger("org.apache.ratis.server.impl", new LogOutput(Logging.Format.TEXT));
+        logger.warn("at the default level");
+
+        registry.set(LoggerRegistry.ROOT, Optional.of(LogThreshold.WARN));
+        logger.warn("at the level WARN");
+
+        assertThat(lines()).contains("at the default level").doesNotContain("at the level WARN");
     }
 
     @Test
