@@ -3,6 +3,7 @@ package io.moldau.broker.config;
 import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.GroupSettings;
+import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.NodeSettings;
 import io.moldau.broker.config.definition.ObjectStoreSettings;
@@ -72,7 +73,14 @@ public final class BrokerConfig extends SettingValues {
     /// Validates the constraints that involve several settings.
     private void validateCombinations() {
         interBrokerListener();
-        cluster();
+        PortConflicts.check(this);
+        // Not a validator of the setting, which would also reject what an earlier version reported.
+        int factor = getInt(LogSettings.DEFAULT_REPLICATION_FACTOR);
+        if (factor < 1 || factor > Short.MAX_VALUE) {
+            throw new InvalidSettingException(
+                    "default.replication.factor=%s must be between 1 and %s."
+                            .formatted(factor, Short.MAX_VALUE));
+        }
         int minTimeoutMs = getInt(GroupSettings.MIN_SESSION_TIMEOUT_MS);
         int maxTimeoutMs = getInt(GroupSettings.MAX_SESSION_TIMEOUT_MS);
         if (minTimeoutMs > maxTimeoutMs) {

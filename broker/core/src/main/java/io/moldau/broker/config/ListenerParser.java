@@ -122,7 +122,7 @@ final class ListenerParser {
         for (Entry entry : bound.values()) {
             List<Entry> others = byPort.computeIfAbsent(entry.port(), _ -> new ArrayList<>());
             for (Entry other : others) {
-                if (entry.port() != 0 && overlap(entry.host(), other.host())) {
+                if (entry.port() != 0 && PortConflicts.overlap(entry.host(), other.host())) {
                     throw new InvalidSettingException(
                             "listeners assigns port %s to both %s and %s; each listener needs its own port."
                                     .formatted(entry.port(), other.name(), entry.name()));
@@ -130,12 +130,6 @@ final class ListenerParser {
             }
             others.add(entry);
         }
-    }
-
-    private static boolean overlap(String host, String other) {
-        return HostPort.isWildcard(host)
-                || HostPort.isWildcard(other)
-                || host.equalsIgnoreCase(other);
     }
 
     private static Map<String, Entry> advertisedByName(

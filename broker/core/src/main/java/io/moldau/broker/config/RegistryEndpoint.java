@@ -17,18 +17,21 @@ public record RegistryEndpoint(HostPort listen, AdminSecurity security, boolean 
     ///
     /// @throws InvalidSettingException if no listener is suitable
     public static Optional<RegistryEndpoint> of(BrokerConfig config) {
-        boolean isInsecure = config.getBoolean(SchemaRegistrySettings.REMOTE_INSECURE);
-        return config.find(SchemaRegistrySettings.LISTEN)
-                .or(() ->
-                        isInsecure
-                                ? Optional.of(":" + SchemaRegistrySettings.PORT)
-                                : Optional.empty())
-                .filter(text -> !text.equals(ClusterSettingParser.NONE))
-                .flatMap(text -> ClusterSettingParser.parse(text, SchemaRegistrySettings.PORT))
+        return addressIn(config)
                 .map(listen ->
                         new RegistryEndpoint(
                                 listen,
                                 AdminSecurity.of(config, SchemaRegistrySettings.TLS),
-                                isInsecure));
+                                config.getBoolean(SchemaRegistrySettings.REMOTE_INSECURE)));
+    }
+
+    static Optional<HostPort> addressIn(BrokerConfig config) {
+        return config.find(SchemaRegistrySettings.LISTEN)
+                .or(() ->
+                        config.getBoolean(SchemaRegistrySettings.REMOTE_INSECURE)
+                                ? Optional.of(":" + SchemaRegistrySettings.PORT)
+                                : Optional.empty())
+                .filter(text -> !text.equals(ClusterSettingParser.NONE))
+                .flatMap(text -> ClusterSettingParser.parse(text, SchemaRegistrySettings.PORT));
     }
 }

@@ -102,6 +102,36 @@ class ConfigCheckCommandTest {
         assertThat(text(out)).containsPattern("listeners +invalid +foo");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "default.replication.factor, -1",
+        "default.replication.factor, 65537",
+        "admin.listen, 127.0.0.1:9092",
+        "admin.listen, :9094",
+        "cluster.listen, 127.0.0.1:9092",
+        "schema.registry.listen, 127.0.0.1:9092",
+        "schema.registry.listen, 127.0.0.1:9095"
+    })
+    void marksAValueThatCannotWork(String name, String value) throws IOException {
+        var settings =
+                """
+                listeners=PLAINTEXT://:9092
+                cluster.listen=127.0.0.1:9094
+                admin.listen=127.0.0.1:9095
+                """;
+
+        assertThat(check(settings, "--override=%s=%s".formatted(name, value)))
+                .isEqualTo(ExitStatus.BAD_SETTING);
+
+        assertThat(text(out)).containsPattern(name + " +invalid +" + value);
+    }
+
+    @Test
+    void acceptsOnePortOnTwoAddresses() throws IOException {
+        assertThat(check("listeners=PLAINTEXT://127.0.0.2:9092\nadmin.listen=127.0.0.1:9092"))
+                .isZero();
+    }
+
     @Test
     void namesAnInvalidNodeIdAsItIsWritten() throws IOException {
         assertThat(check("node.id=one")).isEqualTo(ExitStatus.BAD_SETTING);
