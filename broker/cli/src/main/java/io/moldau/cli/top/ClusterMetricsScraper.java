@@ -10,7 +10,9 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +24,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +72,39 @@ final class ClusterMetricsScraper implements AutoCloseable {
         }
         var usage = clients.await(scrapes, nowNanos + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
         return new ClusterScrape(
-                nowNanos, LocalTime.now(ZoneId.systemDefault()), scrapes, awaitProblems(), usage);
+                nowNanos,
+                LocalTime.now(ZoneId.systemDefault()),
+                scrapes,
+                awaitProblems(),
+                usage,
+                partitionCounts(scrapes));
+    }
+
+    /// Only the controller's metrics list all topics. Without them, the brokers' metadata does.
+    private Map<String, Integer> partitionCounts(List<NodeScrape> scrapes)
+            throws InterruptedException {
+        if (scrapes.stream()
+                .map(NodeScrape::metrics)
+                .anyMatch(metrics ->
+                        metrics != null
+                                && !metrics.series(TopMetricNames.TOPIC_PARTITIONS).isEmpty())) {
+            return Map.of();
+        }
+        var counts = new HashMap<String, Integer>();
+        try {
+            var names =
+                    admin.listTopics(new ListTopicsOptions().timeoutMs(RESPONSE_TIMEOUT_MS))
+                            .names()
+                            .get();
+            admin.describeTopics(names, new DescribeTopicsOptions().timeoutMs(RESPONSE_TIMEOUT_MS))
+                    .allTopicNames()
+                    .get()
+                    .forEach((name, topic) -> counts.put(name, topic.partitions().size()));
+        } catch (ExecutionException _) {
+            // The scrape reports the nodes that do not respond; the leaders still name their
+            // topics.
+        }
+        return counts;
     }
 
     /// Returns the previous list while a read is slow, as it is when a node does not respond.

@@ -10,12 +10,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /// The result of scraping all nodes at one time.
+///
+/// @param partitionCounts by topic, from the brokers' metadata; empty if the controller's metrics
+///   have them
 public record ClusterScrape(
         long atNanos,
         LocalTime time,
         List<NodeScrape> nodes,
         ProblemReader.Result problems,
-        Partial<ClientUsage> clients) {
+        Partial<ClientUsage> clients,
+        Map<String, Integer> partitionCounts) {
     List<ScrapedMetrics> allMetrics() {
         return nodes.stream().map(NodeScrape::metrics).filter(metrics -> metrics != null).toList();
     }

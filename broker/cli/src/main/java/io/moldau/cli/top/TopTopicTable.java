@@ -22,6 +22,9 @@ final class TopTopicTable {
         var bytesIn = rate(rates, TopMetricNames.BYTES_IN);
         var bytesOut = rate(rates, TopMetricNames.BYTES_OUT);
         var counts = byTopic(rates.later().series(TopMetricNames.TOPIC_PARTITIONS));
+        rates.later()
+                .partitionCounts()
+                .forEach((topic, count) -> counts.put(topic, (double) count));
         var led =
                 new HashMap<>(
                         partitions.stream().collect(Collectors.groupingBy(TopPartition::topic)));

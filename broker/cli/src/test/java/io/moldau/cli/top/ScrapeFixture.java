@@ -92,8 +92,8 @@ final class ScrapeFixture {
         var result = new ProblemReader.Result(problems.build(all -> all), "");
         var time = LocalTime.of(6, 28, 30);
         return TopSnapshot.between(
-                new ClusterScrape(0, time.minusSeconds(2), before, result, clients),
-                new ClusterScrape(INTERVAL_NANOS, time, now, result, clients));
+                new ClusterScrape(0, time.minusSeconds(2), before, result, clients, Map.of()),
+                new ClusterScrape(INTERVAL_NANOS, time, now, result, clients, Map.of()));
     }
 
     /// Returns the row of a section that has this name.

@@ -3,13 +3,17 @@ package io.moldau.cli.top;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.AgedRecords;
+import io.moldau.cli.CommandResult;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +34,26 @@ class TopCommandTest {
             assertThat(node.commands().output("top", "--seconds", "0.1", "--format", "json"))
                     .startsWith("{\"problems\":[")
                     .contains("{\"group\":\"billing\",\"recordsPerSecond\":0.0,\"lag\":6,");
+        }
+    }
+
+    @Test
+    void listsAllTopicsWithoutAController() {
+        try (var nodes = TestNodes.withApi(directory, 3, Map.of())) {
+            nodes.clients().createTopic(new NewTopic("away", Map.of(0, List.of(2), 1, List.of(3))));
+            nodes.clients()
+                    .createTopic(new NewTopic("split", Map.of(0, List.of(1), 1, List.of(2))));
+            await().until(() -> nodes.node(1).image().topic("split") != null);
+            nodes.kill(2);
+            nodes.kill(3);
+            var top = "top --seconds 0.1 --format json -b " + InProcessNodes.address(nodes.node(1));
+
+            await().atMost(1, TimeUnit.MINUTES)
+                    .untilAsserted(() ->
+                            assertThat(CommandResult.of(top).text())
+                                    .contains("majority")
+                                    .containsPattern("\"topic\":\"away\"[^}]*\"partitions\":2")
+                                    .containsPattern("\"topic\":\"split\"[^}]*\"partitions\":2"));
         }
     }
 
