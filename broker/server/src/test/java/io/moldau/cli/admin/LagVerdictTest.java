@@ -33,6 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Seven groups lag on three nodes, each for another cause. Each group has a topic of its name.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -135,7 +136,10 @@ class LagVerdictTest {
     }
 
     private KafkaConsumer<String, String> join(String group) {
-        var protocol = GROUPS.indexOf(group) % 2 == 0 ? "consumer" : "classic";
+        return join(group, GROUPS.indexOf(group) % 2 == 0 ? "consumer" : "classic");
+    }
+
+    private KafkaConsumer<String, String> join(String group, String protocol) {
         var member =
                 clients.readCommitted()
                         .with(
@@ -209,6 +213,20 @@ class LagVerdictTest {
                 .contains("The transaction of cashier has been open for")
                 .containsPattern(
                         "open_transaction +2 +41 .* open_transaction +127.0.0.1 +open_transaction");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer"})
+    void aGroupThatNeverCommitsIsNotOnlyStable(String protocol) {
+        var group = "silent-" + protocol;
+        clients.createTopic(new NewTopic(group, PARTITIONS, (short) 3));
+
+        try (var _ = join(group, protocol)) {
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            assertThat(run("groups list"))
+                                    .containsPattern(group + " .* Stable +no_commit"));
+        }
     }
 
     @Test

@@ -26,7 +26,7 @@ public final class GroupModel {
     /// @param lagRecords null unless the lag of all partitions is known
     /// @param lagSeconds the age of the oldest unread record; null for a share group
     /// @param progress `stuck`, `no_member`, `behind` or `catching_up` if records have been unread
-    ///   for 70 s
+    ///   for 70 s; `no_commit` if the group has consumers and no offset
     public record GroupSummary(
             String id,
             String type,
@@ -39,6 +39,7 @@ public final class GroupModel {
             @Nullable String progress) {
         public static final String STUCK = "stuck";
         public static final String NO_MEMBER = "no_member";
+        public static final String NO_COMMIT = "no_commit";
         public static final String BEHIND = "behind";
         public static final String CATCHING_UP = "catching_up";
     }

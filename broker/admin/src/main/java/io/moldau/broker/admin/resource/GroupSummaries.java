@@ -84,7 +84,19 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                 partitions.size(),
                 complete == null ? null : complete.records(),
                 complete == null ? null : complete.seconds(),
-                lag == null ? null : progressOf(lag, state));
+                lag == null ? progressWithoutLag(call, id, state) : progressOf(lag, state));
+    }
+
+    /// Without an offset, the lag is unknown: the members may be stuck, idle or not meant to
+    /// commit.
+    private static @Nullable String progressWithoutLag(
+            ApiCall call, String id, @Nullable ActiveGroup state) {
+        return state != null
+                        && state.members() > 0
+                        && StoredGroups.isMadeOfConsumers(call, id)
+                        && !call.cluster().offsets().contains(id)
+                ? GroupSummary.NO_COMMIT
+                : null;
     }
 
     private static @Nullable String progressOf(LagSum lag, @Nullable ActiveGroup state) {

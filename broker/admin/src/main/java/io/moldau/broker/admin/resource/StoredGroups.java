@@ -52,6 +52,15 @@ final class StoredGroups {
         return image.shareGroups().group(id) != null ? SHARE : GroupView.CLASSIC;
     }
 
+    /// Returns false for a share group, and for the classic groups of Connect and similar programs.
+    static boolean isMadeOfConsumers(ApiCall call, String id) {
+        var type = type(call, id);
+        var classic = call.image().group(id);
+        return type.equals(GroupView.CLASSIC)
+                ? classic != null && classic.protocolType().equals(CONSUMER)
+                : !type.equals(SHARE);
+    }
+
     static @Nullable Integer coordinator(ApiCall call, String id) {
         return CoordinatorPartition.of(id, call.image())
                 .map(CoordinatorPartition::node)
