@@ -24,13 +24,18 @@ public enum LagTrend {
 
     public static final long CATCH_UP_MS_MAX = 600_000;
 
+    /// The offsets of an earlier sample.
+    public record Earlier(long ageMs, long committed, long end) {
+        public static @Nullable Earlier of(LagHistory.@Nullable Offsets sample, long nowMs) {
+            return sample == null
+                    ? null
+                    : new Earlier(nowMs - sample.atMs(), sample.committed(), sample.end());
+        }
+    }
+
     /// @param records the lag
-    public static LagTrend of(
-            long committed,
-            long end,
-            long records,
-            LagHistory.@Nullable Offsets earlier,
-            long nowMs) {
+    /// @param earlier null if there is no earlier sample
+    public static LagTrend of(long committed, long end, long records, @Nullable Earlier earlier) {
         if (records == 0) {
             return CURRENT;
         }
@@ -44,7 +49,7 @@ public enum LagTrend {
             return STALLED;
         }
         long gained = (committed - earlier.committed()) - (end - earlier.end());
-        return (double) gained * CATCH_UP_MS_MAX >= (double) records * (nowMs - earlier.atMs())
+        return (double) gained * CATCH_UP_MS_MAX >= (double) records * earlier.ageMs()
                 ? CATCHING_UP
                 : BEHIND;
     }

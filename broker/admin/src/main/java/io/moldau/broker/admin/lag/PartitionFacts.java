@@ -66,9 +66,8 @@ public record PartitionFacts(
         var then =
                 earlier == null
                         ? null
-                        : new LagHistory.Offsets(0, earlier.committed(), earlier.end());
-        return LagTrend.of(
-                offset.offset(), end(offset), lag(), then, earlier == null ? 0 : earlier.ageMs());
+                        : new LagTrend.Earlier(earlier.ageMs(), earlier.committed(), earlier.end());
+        return LagTrend.of(offset.offset(), end(offset), lag(), then);
     }
 
     /// Returns true if records have been unread for the whole window.

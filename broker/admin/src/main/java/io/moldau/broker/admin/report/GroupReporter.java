@@ -81,7 +81,11 @@ public record GroupReporter(
         var earlier =
                 lag.records() == 0 ? null : lagHistory.earlier(lag.group(), lag.partition(), nowMs);
         return GroupProgress.of(
-                LagTrend.of(lag.committed(), lag.end(), lag.records(), earlier, nowMs));
+                LagTrend.of(
+                        lag.committed(),
+                        lag.end(),
+                        lag.records(),
+                        LagTrend.Earlier.of(earlier, nowMs)));
     }
 
     /// Treats the start offset as the committed one, and the unfinished records as the next ones.
