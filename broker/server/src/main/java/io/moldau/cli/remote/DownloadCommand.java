@@ -12,6 +12,7 @@ import io.moldau.cli.text.Table;
 import io.moldau.env.FreeSpace;
 import io.moldau.env.UnitFormat;
 import io.moldau.metadata.tier.TieredLogs;
+import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -19,7 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -80,13 +84,14 @@ final class DownloadCommand extends StoreCommand {
                         asJson() ? "sizeBytes" : "size",
                         "path");
         try {
-            checkSpace(store, logs);
+            var discovered = discover(store, logs);
+            checkSpace(discovered.values());
             var staging =
                     Files.createTempDirectory(
                             Files.createDirectories(target).toAbsolutePath(), ".moldau-download-");
             try (var _ = RevertOnExit.delete(staging.toString())) {
                 for (var log : logs) {
-                    download(store, log, staging, table);
+                    download(store, log, discovered.get(log), staging, table);
                 }
             }
         } catch (FileSystemException | UncheckedIOException e) {
@@ -97,15 +102,20 @@ final class DownloadCommand extends StoreCommand {
         return isIncomplete ? ExitStatus.FAILURE : ExitStatus.OK;
     }
 
-    private void checkSpace(ObjectStore store, List<StoredLog> logs) throws IOException {
-        long bytes = 0;
+    private static Map<StoredLog, TieredLog> discover(ObjectStore store, List<StoredLog> logs) {
+        var discovered = new HashMap<StoredLog, TieredLog>();
         for (var log : logs) {
             try {
-                bytes += TieredLogs.sizeBytes(log.discover(store));
+                discovered.put(log, log.discover(store));
             } catch (IOException _) {
                 // The partition's download reports the failure, or skips the damage.
             }
         }
+        return discovered;
+    }
+
+    private void checkSpace(Collection<TieredLog> logs) throws IOException {
+        long bytes = logs.stream().mapToLong(TieredLogs::sizeBytes).sum();
         long free = Files.getFileStore(FreeSpace.existingAncestor(target)).getUsableSpace();
         var shortage = new FreeSpace(target.toString(), free).shortage(bytes);
         if (shortage.isPresent()) {
@@ -146,7 +156,12 @@ final class DownloadCommand extends StoreCommand {
                 .toList();
     }
 
-    private void download(ObjectStore store, StoredLog stored, Path staging, Table table)
+    private void download(
+            ObjectStore store,
+            StoredLog stored,
+            @Nullable TieredLog discovered,
+            Path staging,
+            Table table)
             throws IOException {
         var name = stored.directoryName();
         var partial = Files.createDirectory(staging.resolve(name));
@@ -158,7 +173,7 @@ final class DownloadCommand extends StoreCommand {
                         LogDownload.skippingDamage(
                                 store, stored, partial, show(progress, name, ""));
             } else {
-                var log = stored.discover(store);
+                var log = discovered != null ? discovered : stored.discover(store);
                 var total = " of " + UnitFormat.size(TieredLogs.sizeBytes(log));
                 result = LogDownload.run(store, stored, log, partial, show(progress, name, total));
             }
