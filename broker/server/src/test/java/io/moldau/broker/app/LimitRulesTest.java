@@ -310,12 +310,15 @@ class LimitRulesTest {
                                 "{\"schema\": \"\\\"int\\\"\"}"),
                 name -> {
                     sendToRegistry("DELETE", "subjects/" + name, null);
-                    sendToRegistry("DELETE", "subjects/%s?permanent=true".formatted(name), null);
+                    var versions =
+                            sendToRegistry(
+                                    "DELETE", "subjects/%s?permanent=true".formatted(name), null);
+                    assertThat(versions).hasToString("[1]");
                 });
     }
 
     /// The node has ACLs and no logins, so only its Kafka listener admits the request.
-    private static void sendToRegistry(String method, String path, @Nullable String body) {
+    private static Object sendToRegistry(String method, String path, @Nullable String body) {
         try (var registry = new ListenerRegistry(nodes.clients().settings())) {
             var response =
                     registry.send(
@@ -326,6 +329,7 @@ class LimitRulesTest {
             if (response.errorCode() != 0) {
                 throw new PolicyViolationException(response.json().toString());
             }
+            return response.json();
         }
     }
 
