@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,11 @@ class PacedObserverTest {
         start(SNAPSHOT_THRESHOLD);
         commitWithoutSync();
         observer.disk.release();
+        // An append holds the log's lock. A real sync lasts longer than an append, whereas a sync
+        // that takes no time can follow each of its entries.
+        var log =
+                (RaftLogBase) new ReplicaSampler(observer.quorum()).node().division().getRaftLog();
+        observer.disk.duringEachLogSync(() -> log.readLock().close());
         long syncsBefore = observer.disk.logSyncs();
         long startNanos = System.nanoTime();
 
@@ -111,7 +117,7 @@ class PacedObserverTest {
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)
                         / ObserverFeed.ROUND_MS;
         // Ratis's log writer may start to sync before it has all entries of an append.
-        assertThat(observer.disk.logSyncs() - syncsBefore).isLessThanOrEqualTo(3 * (rounds + 2));
+        assertThat(observer.disk.logSyncs() - syncsBefore).isLessThanOrEqualTo(2 * (rounds + 2));
     }
 
     @Test

@@ -61,6 +61,7 @@ final class TestDisk implements Syncer {
     private int waitingSyncs;
     private long logSyncs;
     private boolean isOff;
+    private volatile Runnable duringLogSync = () -> {};
     private @Nullable Consumer<Image> observer;
 
     TestDisk(Path directory) {
@@ -90,6 +91,11 @@ final class TestDisk implements Syncer {
         notifyAll();
     }
 
+    /// Makes each sync of the log last until `wait` returns.
+    void duringEachLogSync(Runnable wait) {
+        duringLogSync = wait;
+    }
+
     synchronized long logSyncs() {
         return logSyncs;
     }
@@ -105,7 +111,12 @@ final class TestDisk implements Syncer {
     }
 
     @Override
-    public synchronized void beforeLogSync() throws IOException {
+    public void beforeLogSync() throws IOException {
+        duringLogSync.run();
+        passLogSync();
+    }
+
+    private synchronized void passLogSync() throws IOException {
         waitWhile(() -> hold != Hold.NOTHING && allowedLogSyncs == 0);
         allowedLogSyncs = Math.max(0, allowedLogSyncs - 1);
         logSyncs++;
