@@ -8,6 +8,7 @@ import io.moldau.env.HostPort;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -87,6 +88,20 @@ public final class PeerChannels implements AutoCloseable {
         }
         delayOf(address).onUsed();
         return channels.computeIfAbsent(address, this::open);
+    }
+
+    /// Like [#to], for a node that is known to be running. If the channel still waits to reconnect,
+    /// as it does just after that node's start, blocks until it has connected or the timeout.
+    public ManagedChannel toRunningNode(HostPort address, Duration timeout) {
+        var channel = to(address);
+        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            var changed = new CompletableFuture<Boolean>();
+            channel.notifyWhenStateChanged(
+                    ConnectivityState.TRANSIENT_FAILURE, () -> changed.complete(true));
+            channel.resetConnectBackoff();
+            changed.completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+        }
+        return channel;
     }
 
     private ReconnectDelay delayOf(HostPort address) {

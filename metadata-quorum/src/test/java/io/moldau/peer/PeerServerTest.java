@@ -120,6 +120,21 @@ class PeerServerTest {
     }
 
     @Test
+    void reachesANodeThatHasJustStarted() {
+        var first = startServer(FreePorts.next(), Optional.empty());
+        var address = addressOf(first);
+        first.close();
+        var client = openChannels(Optional.empty());
+        await().until(() ->
+                client.to(address).getState(true) == ConnectivityState.TRANSIENT_FAILURE);
+        startServer(address.port(), Optional.empty());
+
+        client.toRunningNode(address, Duration.ofSeconds(30));
+
+        assertThat(statusCode(client, address)).isEqualTo(Status.Code.OK);
+    }
+
+    @Test
     void reportsARecentDisconnectForALimitedTime() {
         var open = startServer(0, Optional.empty());
         var address = addressOf(open);

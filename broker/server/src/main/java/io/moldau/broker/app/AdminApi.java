@@ -39,6 +39,7 @@ import io.moldau.broker.config.definition.SchemaRegistrySettings;
 import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.partition.GroupLagCalculator;
 import io.moldau.broker.traffic.TrafficHistory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 /// by the first request, so that an unused API costs neither startup time nor memory. Only the
 /// traffic and the lag are recorded from the start, so that the first request has the last hour.
 final class AdminApi implements RouteSecurity {
+    /// Short, because without a controller the metadata also lists the dead nodes as running.
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofMillis(500);
+
     private final NodeContext node;
     private final ClusterMembership membership;
     private final CoordinatorSubsystem coordinators;
@@ -222,7 +226,13 @@ final class AdminApi implements RouteSecurity {
                     new NodeClient(
                             localNode(),
                             node.quorum(),
-                            address -> membership.link().map(link -> link.channels().to(address)));
+                            address ->
+                                    membership
+                                            .link()
+                                            .map(link ->
+                                                    link.channels()
+                                                            .toRunningNode(
+                                                                    address, RECONNECT_TIMEOUT)));
         }
         return cluster;
     }

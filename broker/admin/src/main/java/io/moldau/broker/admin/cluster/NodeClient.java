@@ -57,7 +57,7 @@ public final class NodeClient {
     private final MetadataStore store;
     private final Function<HostPort, Optional<Channel>> channels;
 
-    /// @param channels returns empty while the inter-node port is not open
+    /// @param channels returns empty while the inter-node port is not open; may block
     public NodeClient(
             LocalNode local, MetadataStore store, Function<HostPort, Optional<Channel>> channels) {
         this.local = local;
