@@ -6,16 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.cli.Main;
-import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.testing.GeneratedSection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -36,6 +37,13 @@ class CommandsDocumentTest {
     private static final Predicate<String> EXAMPLE =
             Pattern.compile("^(moldau|echo) ").asPredicate();
 
+    private static final List<String> FORMAT_ROW =
+            List.of(code("--format table|json"), "output format");
+    private static final int SHARED_OPTIONS_MIN = 3;
+
+    /// The rows that have been printed, by command.
+    private final Map<String, List<List<String>>> tables = new LinkedHashMap<>();
+
     private final CommandSpec root =
             Main.withAllCommands(
                             new CliSession(
@@ -48,7 +56,10 @@ class CommandsDocumentTest {
     void documentMatchesTheCommands() throws IOException {
         var overview =
                 subcommands(root)
-                        .map(command -> List.of(link(command), description(command)))
+                        .map(command ->
+                                List.of(
+                                        link(command),
+                                        description(command).split("(?<=\\.) ", 2)[0]))
                         .toList();
         var sections = subcommands(root).map(command -> section(command, "###"));
 
@@ -82,34 +93,68 @@ class CommandsDocumentTest {
         var text = new StringBuilder();
         text.append(
                 "%s %s\n\n%s".formatted(heading, command.qualifiedName(), description(command)));
-        var shared = new HashSet<String>();
+        var own =
+                Stream.<ArgSpec>concat(
+                                command.positionalParameters().stream(),
+                                command.options().stream()
+                                        .filter(option ->
+                                                !option.usageHelp() && !option.versionHelp()))
+                        .filter(argument -> !argument.hidden())
+                        .collect(Collectors.toCollection(ArrayList::new));
+        var shared = new ArrayList<String>();
         if (names(command.options()).containsAll(names(connectionOptions))) {
-            shared.addAll(names(connectionOptions));
-            text.append(" Takes the [connection options](#connection-options)");
-            if (command.userObject() instanceof AdminCommand) {
-                shared.add("--format");
-                text.append(" and [`--format`](#json-output)");
-            }
-            text.append('.');
+            own.removeIf(argument -> names(connectionOptions).contains(nameOf(argument)));
+            shared.add("the [connection options](#connection-options)");
         }
+        if (own.removeIf(argument -> row(argument).equals(FORMAT_ROW))) {
+            shared.add("[`--format`](#json-output)");
+        }
+        if (!shared.isEmpty()) {
+            text.append(" Takes %s.".formatted(String.join(" and ", shared)));
+        }
+        text.append(referToEarlierOptions(command, own));
         text.append("\n\n");
         var examples = descriptionLines(command).filter(EXAMPLE).toList();
         if (!examples.isEmpty()) {
             text.append("```sh\n").append(String.join("\n", examples)).append("\n```\n\n");
         }
-        var options =
-                command.options().stream()
-                        .filter(option -> !option.usageHelp() && !option.versionHelp())
-                        .filter(option -> !shared.contains(option.longestName()));
-        var own =
-                Stream.<ArgSpec>concat(command.positionalParameters().stream(), options)
-                        .filter(argument -> !argument.hidden())
-                        .toList();
         if (!own.isEmpty()) {
             text.append(arguments(own)).append('\n');
         }
         subcommands(command).forEach(subcommand -> text.append(section(subcommand, heading + "#")));
         return text.toString();
+    }
+
+    /// Removes from `own` each group of options that an earlier command's table has, and returns
+    /// the sentences that link to those tables.
+    private String referToEarlierOptions(CommandSpec command, List<ArgSpec> own) {
+        var text = new StringBuilder();
+        tables.forEach((earlier, rows) -> {
+            var equal =
+                    own.stream()
+                            .filter(argument -> argument.isOption() && rows.contains(row(argument)))
+                            .toList();
+            if (equal.size() >= SHARED_OPTIONS_MIN) {
+                own.removeAll(equal);
+                var names =
+                        equal.stream()
+                                .map(option -> code(nameOf(option)))
+                                .collect(Collectors.joining(", "));
+                text.append(
+                        " For %s, see [%s](#%s)."
+                                .formatted(names, code(earlier), earlier.replace(' ', '-')));
+            }
+        });
+        tables.put(command.qualifiedName(), own.stream().map(CommandsDocumentTest::row).toList());
+        return text.toString();
+    }
+
+    private static String nameOf(ArgSpec argument) {
+        return argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+    }
+
+    private static List<String> row(ArgSpec argument) {
+        return List.of(code(syntax(argument)), description(argument));
     }
 
     private static Set<String> names(Collection<OptionSpec> options) {
@@ -129,11 +174,9 @@ class CommandsDocumentTest {
     }
 
     private static String arguments(List<? extends ArgSpec> arguments) {
-        var rows =
-                arguments.stream()
-                        .map(argument -> List.of(code(syntax(argument)), description(argument)))
-                        .toList();
-        return table(List.of("Argument", "Description"), rows);
+        return table(
+                List.of("Argument", "Description"),
+                arguments.stream().map(CommandsDocumentTest::row).toList());
     }
 
     private static String syntax(ArgSpec argument) {

@@ -147,8 +147,17 @@ final class SettingsDocument {
                     validValues(setting),
                     setting.updateMode()
                             + (CommonSettings.contains(setting.name()) ? ", common" : ""),
-                    setting.documentation());
+                    description(setting));
         }
+    }
+
+    /// Links to a topic setting that has the same description.
+    private static String description(Setting setting) {
+        return SettingTable.topic().stream()
+                .filter(topic -> topic.setting().documentation().equals(setting.documentation()))
+                .findFirst()
+                .map(topic -> "The default of [%s](#topic-settings).".formatted(code(topic.name())))
+                .orElse(setting.documentation());
     }
 
     private static void topics(StringBuilder text) {
