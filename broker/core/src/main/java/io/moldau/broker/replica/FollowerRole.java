@@ -55,6 +55,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private long acknowledgedOffset = -1; // For the current handle.
     private List<FollowerEffect> afterTruncation = List.of();
     private boolean throttled;
+    private boolean isWaitingForQuota;
     private boolean ended;
 
     /// The log must be open.
@@ -284,7 +285,9 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
 
     @Override
     public void tick() {
-        run(FollowerEvent.Tick.EVENT);
+        if (!isWaitingForQuota) { // A tick would reopen the partition.
+            run(FollowerEvent.Tick.EVENT);
+        }
     }
 
     @Override
@@ -501,7 +504,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         listener.onBytesAppended(records.remaining());
         logHandle.onAppended(records.remaining());
         run(FollowerEvent.Appended.EVENT);
-        if (throttled && !owner.view().image().isr().contains(context.nodeId())) {
+        if (hasQuota()) {
             throttle(records.remaining());
         }
     }
@@ -557,12 +560,31 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     private void throttle(int bytes) {
         var followerThrottle = context.peers().followerThrottle();
         followerThrottle.consume(bytes, context.nowNanos());
-        long delayMs = followerThrottle.delayMs(context.nowNanos());
-        if (delayMs > 0 && !ended && handle != NO_HANDLE) {
+        if (followerThrottle.delayMs(context.nowNanos()) > 0 && !ended && handle != NO_HANDLE) {
             closeHandle();
             run(new FollowerEvent.Fenced(stream.session(), leaderEpoch()));
-            owner.tickIn(delayMs);
+            if (!isWaitingForQuota) {
+                awaitQuota();
+            }
         }
+    }
+
+    /// Other partitions use the same quota, so the delay is computed again when it has passed.
+    private void awaitQuota() {
+        long delayMs =
+                !ended && hasQuota()
+                        ? context.peers().followerThrottle().delayMs(context.nowNanos())
+                        : 0;
+        isWaitingForQuota = delayMs > 0;
+        if (isWaitingForQuota) {
+            context.shard().schedule(delayMs, this::awaitQuota);
+        } else if (!ended) {
+            owner.tickSoon();
+        }
+    }
+
+    private boolean hasQuota() {
+        return throttled && !owner.view().image().isr().contains(context.nodeId());
     }
 
     private void closeHandle() {

@@ -3,6 +3,7 @@ package io.moldau.broker.partition;
 import static io.moldau.broker.partition.AppendResponses.errorOf;
 import static io.moldau.broker.partition.AppendResponses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.disk.FaultyDisk;
 import io.moldau.broker.partition.append.AppendOptions;
@@ -15,11 +16,13 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.MetadataCommand;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -695,6 +698,26 @@ class ReplicationServiceTest {
     }
 
     @Test
+    void aFollowerOverItsQuotaReceivesNothingUntilTheQuotaIsRaised() {
+        // given
+        var rate = new AtomicLong(1);
+        cluster.setQuotas(
+                new ReplicationQuotas(_ -> Map.of(FOLLOWER, "*"), () -> UNLIMITED_RATE, rate::get));
+        fillWithoutFollower(80 * BATCH_BYTES);
+        var follower = cluster.start(2);
+        eventually(() -> assertThat(follower.logEndOffset()).isPositive());
+        long received = follower.logEndOffset();
+        await().during(Duration.ofSeconds(2)).until(() -> follower.logEndOffset() == received);
+
+        // when
+        rate.set(UNLIMITED_RATE);
+
+        // then
+        eventually(() -> assertThat(cluster.metadata().isr()).containsExactlyInAnyOrder(1, 2));
+        assertThat(received).isLessThan(80);
+    }
+
+    @Test
     void unlistedReplicasAreNotThrottled() {
         // given
         cluster.setQuotas(
@@ -708,7 +731,7 @@ class ReplicationServiceTest {
         assertThat(tookMs).isLessThan(60_000); // The throttle would allow 60 bytes.
     }
 
-    private long catchUpMs(int bytes) {
+    private void fillWithoutFollower(int bytes) {
         var leader = cluster.start(1);
         cluster.start(2).close();
         cluster.createTopic(1, 2);
@@ -717,6 +740,10 @@ class ReplicationServiceTest {
         for (int written = 0; written < bytes; written += BATCH_BYTES) {
             AppendResponses.of(leader.produce(false, filler));
         }
+    }
+
+    private long catchUpMs(int bytes) {
+        fillWithoutFollower(bytes);
         long started = System.nanoTime();
         cluster.start(2);
         eventually(() -> assertThat(cluster.metadata().isr()).containsExactlyInAnyOrder(1, 2));
