@@ -85,7 +85,13 @@ class MemberChangeFaultsIT {
             }
         }
         if (version == Version.RELEASED) {
-            upgrade(cluster.idsExcept());
+            // The majority is kept only if it elects no leader in the term of the other side.
+            upgrade(List.of(former, ally, after.leaderId()));
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            cluster.node(after.leaderId()).logText().contains("This node rejects"));
+            cluster.idsExcept(former, ally, after.leaderId())
+                    .forEach(id -> cluster.node(id).launch());
             rejoinWhenTold(former);
             rejoinWhenTold(ally);
         }
