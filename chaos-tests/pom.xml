@@ -68,7 +68,7 @@
         <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
         <!-- Only for compilation; the drivers run on the class paths that clients/ downloads. -->
         <dependency><groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.1.1</version><scope>test</scope></dependency>
-        <!-- Likewise. -->
+        <!-- Likewise, except that ProgressIT runs its applications in its own process. -->
         <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-streams</artifactId><version>${kafka.version}</version><scope>test</scope></dependency>
         <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
       </dependencies>
