@@ -43,9 +43,12 @@ class ReassignmentIT {
     private static final long BYTES = Long.getLong("moldau.reassign.mb", 64) * MB;
     private static final long THROTTLE = Long.getLong("moldau.reassign.throttle.mb", 6) * MB;
 
-    /// The allowed deviation from the throttle: 20%, plus the effect on a short reassignment of an
+    /// The allowed shortfall of the rate: 20%, plus the effect on a short reassignment of an
     /// initial one-second burst from each of the three leaders.
     private static final double TOLERANCE = 0.2 + 3.0 * THROTTLE / BYTES;
+
+    /// A target has one burst. The leaders' throttles alone would allow it 1.5 times the rate.
+    private static final double EXCESS_MAX = 0.2 + 1.0 * THROTTLE / BYTES;
 
     private static final int PARTITIONS = 6;
     private static final String LARGE = "archive";
@@ -95,7 +98,7 @@ class ReassignmentIT {
                 assertThat(rates.values())
                         .allSatisfy(rate ->
                                 assertThat(rate / THROTTLE)
-                                        .isBetween(1 - TOLERANCE, 1 + TOLERANCE));
+                                        .isBetween(1 - TOLERANCE, 1 + EXCESS_MAX));
             }
             assertThat(view.partitions(LARGE)).allSatisfy(ReassignmentIT::assertOnTargetNodes);
             assertThat(view.partitions(BUSY)).allSatisfy(ReassignmentIT::assertOnTargetNodes);
