@@ -92,6 +92,9 @@ public final class TestNodes {
                     settings.putAll(overrides);
                     return settings;
                 });
+        if (count > 1) {
+            await().atMost(TIMEOUT).until(() -> nodes.areReady(count));
+        }
         if (nodes.node(1).listeners().getFirst().name().equals("SASL_PLAINTEXT")) {
             nodes.authenticateClients(ROOT_CLIENT);
         }
