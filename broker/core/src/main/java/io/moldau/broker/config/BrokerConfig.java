@@ -7,12 +7,14 @@ import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.NodeSettings;
 import io.moldau.broker.config.definition.ObjectStoreSettings;
+import io.moldau.broker.config.definition.SchemaRegistrySettings;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.SettingValidators;
 import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.broker.setting.Authorizers;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.broker.setting.Plugins;
+import io.moldau.env.HostPort;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
 import java.nio.file.Path;
@@ -70,10 +72,32 @@ public final class BrokerConfig extends SettingValues {
         StaticSettings.inspect(sources).validateValues();
     }
 
+    /// A port that is open only by default is not checked, because the node starts without it.
+    private void validatePorts() {
+        var ports = new PortConflicts();
+        for (var listener : listeners()) {
+            ports.add(
+                    "the listener " + listener.name(),
+                    new HostPort(listener.host(), listener.port()));
+        }
+        var cluster = cluster();
+        if (find(ClusterSettings.LISTEN).isPresent()) {
+            ports.add(ClusterSettings.LISTEN.name(), cluster.listen());
+        } else if (cluster.listenRequired()) {
+            var _ = ports.claim("the port between nodes", cluster.listen());
+        }
+        if (cluster.adminRequired()) {
+            cluster.admin()
+                    .ifPresent(admin -> ports.add(ClusterSettings.ADMIN_LISTEN.name(), admin));
+        }
+        RegistryEndpoint.addressIn(this)
+                .ifPresent(registry -> ports.add(SchemaRegistrySettings.LISTEN.name(), registry));
+    }
+
     /// Validates the constraints that involve several settings.
     private void validateCombinations() {
         interBrokerListener();
-        PortConflicts.check(this);
+        validatePorts();
         // Not a validator of the setting, which would also reject what an earlier version reported.
         int factor = getInt(LogSettings.DEFAULT_REPLICATION_FACTOR);
         if (factor < 1 || factor > Short.MAX_VALUE) {

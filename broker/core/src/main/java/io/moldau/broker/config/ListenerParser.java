@@ -116,19 +116,15 @@ final class ListenerParser {
         return byName;
     }
 
-    /// Rejects two listeners on the same port, unless they bind different addresses.
     private static void checkPorts(Map<String, Entry> bound) {
-        Map<Integer, List<Entry>> byPort = new HashMap<>();
+        var ports = new PortConflicts();
         for (Entry entry : bound.values()) {
-            List<Entry> others = byPort.computeIfAbsent(entry.port(), _ -> new ArrayList<>());
-            for (Entry other : others) {
-                if (entry.port() != 0 && PortConflicts.overlap(entry.host(), other.host())) {
-                    throw new InvalidSettingException(
-                            "listeners assigns port %s to both %s and %s; each listener needs its own port."
-                                    .formatted(entry.port(), other.name(), entry.name()));
-                }
+            var other = ports.claim(entry.name(), new HostPort(entry.host(), entry.port()));
+            if (other.isPresent()) {
+                throw new InvalidSettingException(
+                        "listeners assigns port %s to both %s and %s; each listener needs its own port."
+                                .formatted(entry.port(), other.get(), entry.name()));
             }
-            others.add(entry);
         }
     }
 
