@@ -47,6 +47,7 @@ final class ClusterMetricsScraper implements AutoCloseable {
     private final ProblemReader problemReader;
     private @Nullable Future<ProblemReader.Result> problemRead;
     private ProblemReader.@Nullable Result problems;
+    private Map<String, Integer> describedCounts = Map.of();
 
     ClusterMetricsScraper(Admin admin, Diagnostics diagnostics, ProblemReader problemReader) {
         this.problemReader = problemReader;
@@ -88,23 +89,24 @@ final class ClusterMetricsScraper implements AutoCloseable {
                 .anyMatch(metrics ->
                         metrics != null
                                 && !metrics.series(TopMetricNames.TOPIC_PARTITIONS).isEmpty())) {
-            return Map.of();
+            describedCounts = Map.of();
+            return describedCounts;
         }
-        var counts = new HashMap<String, Integer>();
         try {
             var names =
                     admin.listTopics(new ListTopicsOptions().timeoutMs(RESPONSE_TIMEOUT_MS))
                             .names()
                             .get();
+            var counts = new HashMap<String, Integer>();
             admin.describeTopics(names, new DescribeTopicsOptions().timeoutMs(RESPONSE_TIMEOUT_MS))
                     .allTopicNames()
                     .get()
                     .forEach((name, topic) -> counts.put(name, topic.partitions().size()));
+            describedCounts = counts;
         } catch (ExecutionException _) {
-            // The scrape reports the nodes that do not respond; the leaders still name their
-            // topics.
+            // The scrape reports the nodes that do not respond. The previous counts still apply.
         }
-        return counts;
+        return describedCounts;
     }
 
     /// Returns the previous list while a read is slow, as it is when a node does not respond.
