@@ -45,7 +45,7 @@ class ReassignmentIT {
 
     /// The allowed shortfall of the rate: 20%, plus the effect on a short reassignment of an
     /// initial one-second burst from each of the three leaders.
-    private static final double TOLERANCE = 0.2 + 3.0 * THROTTLE / BYTES;
+    private static final double SHORTFALL_MAX = 0.2 + 3.0 * THROTTLE / BYTES;
 
     /// A target has one burst. The leaders' throttles alone would allow it 1.5 times the rate.
     private static final double EXCESS_MAX = 0.2 + 1.0 * THROTTLE / BYTES;
@@ -98,7 +98,7 @@ class ReassignmentIT {
                 assertThat(rates.values())
                         .allSatisfy(rate ->
                                 assertThat(rate / THROTTLE)
-                                        .isBetween(1 - TOLERANCE, 1 + EXCESS_MAX));
+                                        .isBetween(1 - SHORTFALL_MAX, 1 + EXCESS_MAX));
             }
             assertThat(view.partitions(LARGE)).allSatisfy(ReassignmentIT::assertOnTargetNodes);
             assertThat(view.partitions(BUSY)).allSatisfy(ReassignmentIT::assertOnTargetNodes);

@@ -3,7 +3,6 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,8 +48,6 @@ class DerivedMinIsrTest {
     void theUnchosenValueFollowsTheReplicationFactor(@TempDir Path data) throws Exception {
         try (var nodes = TestNodes.withApi(data, 3, Map.of());
                 var admin = nodes.clients(1).admin()) {
-            await().atMost(TIMEOUT)
-                    .until(() -> nodes.node(1).image().supports(FeatureLevel.DERIVED_MIN_ISR));
             var clients = nodes.clients(1);
             clients.createTopic(new NewTopic("two", Map.of(0, List.of(1, 2))));
             clients.createTopic(new NewTopic("grown", Map.of(0, List.of(1, 2))));

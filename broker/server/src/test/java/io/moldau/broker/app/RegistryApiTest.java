@@ -4,9 +4,7 @@ import static io.moldau.broker.app.RegistryTestClient.body;
 import static io.moldau.broker.app.RegistryTestClient.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.moldau.metadata.FeatureLevel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,13 +32,6 @@ class RegistryApiTest {
     @BeforeAll
     static void start() {
         nodes = TestNodes.withApi(directory, 3, RegistryTestClient.ENABLED);
-        await().atMost(TestNodes.TIMEOUT)
-                .until(() ->
-                        IntStream.rangeClosed(1, 3)
-                                .allMatch(id ->
-                                        nodes.node(id)
-                                                .image()
-                                                .supports(FeatureLevel.SCHEMA_REGISTRY)));
         first = RegistryTestClient.of(nodes.node(1));
         second = RegistryTestClient.of(nodes.node(2));
     }

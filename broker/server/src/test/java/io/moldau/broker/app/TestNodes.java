@@ -101,7 +101,7 @@ public final class TestNodes {
         return nodes;
     }
 
-    /// Starts the nodes 1, 2 and 3, and waits until clients see all of them.
+    /// Starts the nodes 1, 2 and 3, and waits until all are ready.
     ///
     /// @param root receives the nodes' metadata directories
     static InProcessNodes threeWithLogDirs(
@@ -116,9 +116,7 @@ public final class TestNodes {
                     all.putAll(nodes.joinSettings(id, 3));
                     return DataFixture.settings(all, logDirs.apply(id).toArray(Path[]::new));
                 });
-        try (var admin = nodes.clients().admin()) {
-            await().atMost(TIMEOUT).until(() -> admin.describeCluster().nodes().get().size() == 3);
-        }
+        await().atMost(TIMEOUT).until(() -> nodes.areReady(3));
         return nodes;
     }
 

@@ -55,8 +55,6 @@ class ListenerApiTest {
         settings.put("audit.log.file", directory.resolve("audit.jsonl").toString());
         nodes = TestNodes.withApi(directory, 2, settings);
         try (var admin = nodes.clients().admin()) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> admin.describeCluster().nodes().get().size() == 2);
             admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(2))))).all().get();
         }
         await().atMost(Duration.ofMinutes(1)).until(() -> produce("setup", 1).getStatus() == 200);
