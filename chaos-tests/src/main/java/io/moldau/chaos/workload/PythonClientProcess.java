@@ -48,20 +48,26 @@ final class PythonClientProcess implements AutoCloseable {
         var script = config.directory().resolve(SCRIPT);
         unpack(script);
         return PYTHONS.stream()
-                .map(python -> start(python, script, library, config.bootstrap(), name))
+                .map(python -> start(python, script, library, config, name))
                 .flatMap(Optional::stream)
                 .findFirst();
     }
 
     private static Optional<PythonClientProcess> start(
-            String python, Path script, String library, String bootstrap, String name) {
+            String python, Path script, String library, WorkloadConfig config, String name) {
+        var command =
+                new ProcessBuilder(python, script.toString(), library, config.bootstrap(), name)
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+        // Other users can read the arguments of a process, but not its environment.
+        command.environment()
+                .put(
+                        "CLIENT_SECURITY",
+                        config.security().entrySet().stream()
+                                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                                .collect(Collectors.joining("\n")));
         PythonClientProcess client;
         try {
-            client =
-                    new PythonClientProcess(
-                            new ProcessBuilder(python, script.toString(), library, bootstrap, name)
-                                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                                    .start());
+            client = new PythonClientProcess(command.start());
         } catch (IOException _) {
             return Optional.empty(); // This interpreter does not exist.
         }

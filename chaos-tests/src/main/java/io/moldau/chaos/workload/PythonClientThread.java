@@ -16,6 +16,7 @@ abstract class PythonClientThread extends ClientThread {
     private final String library;
     private final Random random;
     private int process;
+    private long records;
     private volatile PythonClientProcess client;
 
     PythonClientThread(WorkloadContext context, String library, String name, Random random) {
@@ -47,6 +48,13 @@ abstract class PythonClientThread extends ClientThread {
             }
         }
         client.close();
+        context.history().comment("%s: %s records".formatted(name(), records));
+    }
+
+    /// Counts acknowledged or polled records. The history does not say which process is this
+    /// client.
+    final void count(int more) {
+        records += more;
     }
 
     private void crashClient() {

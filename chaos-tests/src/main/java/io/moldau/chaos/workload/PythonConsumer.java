@@ -65,7 +65,9 @@ final class PythonConsumer extends PythonClientThread {
             return false;
         }
         var batches = batches(response);
-        context().meter().onPolled(batches.stream().mapToInt(b -> b.records().size()).sum());
+        int polled = batches.stream().mapToInt(batch -> batch.records().size()).sum();
+        context().meter().onPolled(polled);
+        count(polled);
         context()
                 .history()
                 .succeed(

@@ -53,6 +53,7 @@ final class PythonProducer extends PythonClientThread {
                 microOps.add(send);
             }
         }
+        count(response.offsets().size());
         var type =
                 response.rejected().size() == sends.size()
                         ? Stage.FAIL

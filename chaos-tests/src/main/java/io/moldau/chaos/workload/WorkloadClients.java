@@ -187,9 +187,6 @@ final class WorkloadClients implements AutoCloseable {
 
     /// Returns the reason why the clients of a Python library cannot run, if there is one.
     private Optional<String> pythonObstacle(WorkloadKind library) {
-        if (!context.config().security().isEmpty()) {
-            return Optional.of("only the Java clients run with --secure");
-        }
         var process = PythonClientProcess.start(context.config(), library.label(), "unused");
         process.ifPresent(PythonClientProcess::close);
         return process.isPresent()

@@ -15,7 +15,11 @@ With librdkafka, init makes the producer transactional, with the client's name a
 
 In a send response, - means that the outcome is unknown and ! that the record definitely failed.
 Any other error gives the response "failed REASON". The parent process writes the history.
+
+CLIENT_SECURITY in the environment has the Java client's settings for SASL_SSL with SCRAM, as lines of KEY=VALUE. It is empty for plaintext.
 """
+import os
+import re
 import sys
 
 RECORD_BYTES = 100
@@ -31,6 +35,16 @@ def parse(words):
     return [(t, int(p), int(n)) for t, p, n in (word.rsplit(":", 2) for word in words)]
 
 
+def security_settings(certificate_key: str, user_key: str, password_key: str) -> dict[str, str]:
+    """Translates CLIENT_SECURITY. The arguments are the names of the settings that differ between the libraries."""
+    java = dict(line.split("=", 1) for line in os.environ["CLIENT_SECURITY"].splitlines())
+    if not java:
+        return {}
+    login = dict(re.findall(r'(\w+)="([^"]*)"', java["sasl.jaas.config"]))
+    return {"security.protocol": java["security.protocol"], "sasl.mechanism": java["sasl.mechanism"],
+            certificate_key: java["ssl.truststore.location"], user_key: login["username"], password_key: login["password"]}
+
+
 class Librdkafka:
     def __init__(self, bootstrap, name):
         import confluent_kafka
@@ -39,12 +53,13 @@ class Librdkafka:
         self.version = "librdkafka %s (confluent_kafka %s)" % (
             confluent_kafka.libversion()[0], confluent_kafka.version()[0])
         common = {"bootstrap.servers": bootstrap, "client.id": name, "log_level": 0,
-                  "reconnect.backoff.max.ms": 500, "topic.metadata.refresh.interval.ms": 10000}
+                  "reconnect.backoff.max.ms": 500, "topic.metadata.refresh.interval.ms": 10000,
+                  **security_settings("ssl.ca.location", "sasl.username", "sasl.password")}
         self.producer_settings = dict(common, **{
             "acks": "all", "enable.idempotence": True, "linger.ms": 0,
             "message.timeout.ms": DELIVERY_TIMEOUT_MS})
         self.consumer_settings = dict(common, **{
-            "group.id": name, "enable.auto.commit": False, "auto.offset.reset": "earliest",
+            "group.id": "chaos-" + name, "enable.auto.commit": False, "auto.offset.reset": "earliest",
             "check.crcs": True, "isolation.level": "read_committed"})
         self.timeout_s = DELIVERY_TIMEOUT_MS / 1000
         self.producer = None
@@ -117,6 +132,8 @@ class KafkaPython:
         self.version = "kafka-python %s" % kafka.__version__
         self.bootstrap = bootstrap.split(",")
         self.name = name
+        security = security_settings("ssl.cafile", "sasl.plain.username", "sasl.plain.password")
+        self.security = {key.replace(".", "_"): value for key, value in security.items()}
         self.producer = None
         self.consumer = None
 
@@ -124,7 +141,7 @@ class KafkaPython:
         # Retries are disabled, because without idempotence a retry after a lost response writes a duplicate.
         return self.lib.KafkaProducer(
             bootstrap_servers=self.bootstrap, client_id=self.name, acks="all", retries=0,
-            max_in_flight_requests_per_connection=1, max_block_ms=5000, metadata_max_age_ms=10000)
+            max_in_flight_requests_per_connection=1, max_block_ms=5000, metadata_max_age_ms=10000, **self.security)
 
     def send(self, records):
         if self.producer is None:
@@ -149,7 +166,7 @@ class KafkaPython:
         if self.consumer is None:
             self.consumer = self.lib.KafkaConsumer(
                 bootstrap_servers=self.bootstrap, client_id=self.name, enable_auto_commit=False,
-                auto_offset_reset="earliest", metadata_max_age_ms=10000)
+                auto_offset_reset="earliest", metadata_max_age_ms=10000, **self.security)
         partitions = [self.lib.TopicPartition(t, p) for t, p, _ in positions]
         self.consumer.assign(partitions)
         for partition, (_, _, offset) in zip(partitions, positions):

@@ -92,6 +92,38 @@ class ChaosRunIT {
     }
 
     @Test
+    void thePythonClientsWriteAndReadWithTlsAndScram() throws Exception {
+        // given
+        var out = AcceptanceSupport.workDirectory().resolve("chaos-run-secure");
+
+        // when
+        var run =
+                CliInvocation.run(
+                        Duration.ofMinutes(5),
+                        "chaos",
+                        "run",
+                        "--secure",
+                        "--minutes",
+                        "0.4",
+                        "--seed",
+                        SEED,
+                        "--faults",
+                        "elect",
+                        "--workload",
+                        "assign,librdkafka,kafka-python",
+                        "--out",
+                        out.toString());
+
+        // then
+        assertThat(run.output()).contains("chaos: passed");
+        assertThat(Files.readAllLines(out.resolve("history.edn")))
+                .filteredOn(line ->
+                        line.matches(
+                                ";.* (librdkafka|kafka-python)-(sender|reader): [1-9]\\d* records"))
+                .hasSize(4);
+    }
+
+    @Test
     void noTieredRecordIsLostWhileTheStoreAndTheNodesFail() {
         // given
         var out = AcceptanceSupport.workDirectory().resolve("chaos-run-tiered");
