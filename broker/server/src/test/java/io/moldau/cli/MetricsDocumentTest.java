@@ -20,7 +20,6 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -41,8 +40,8 @@ class MetricsDocumentTest {
 
     private record Family(String name, String type, String help, Set<String> labels) {
         List<String> row() {
-            var names = labels.stream().map(GeneratedSection::code);
-            return List.of(code(name), type, names.collect(Collectors.joining(", ")), help);
+            var selector = labels.isEmpty() ? "" : "{" + String.join(",", labels) + "}";
+            return List.of(code(name + selector), type, help);
         }
     }
 
@@ -120,7 +119,7 @@ class MetricsDocumentTest {
                             .map(Family::row)
                             .toList();
             new GeneratedSection("reference/metrics.md", "metrics")
-                    .verify(table(List.of("Metric", "Type", "Labels", "Description"), rows));
+                    .verify(table(List.of("Metric{labels}", "Type", "Description"), rows));
         }
     }
 

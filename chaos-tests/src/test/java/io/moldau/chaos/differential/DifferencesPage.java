@@ -20,7 +20,7 @@ final class DifferencesPage {
             Every build sends the same random requests to Apache Kafka 4.4.0 and to Moldau, and compares the
             responses field by field, except for ids and times. The differences below are intended; any other
             difference is a bug.
-            [apis.md](apis.md#unsupported-apis) lists the unsupported APIs, and [Error codes](#error-codes) the pairs of codes that may differ.
+            [apis.md](apis.md#unsupported-apis) lists the unsupported APIs.
 
             Where Kafka's result depends on chance, Moldau always returns one of the possible results: it names a
             broker as the controller, a share fetch can acquire the records that it releases, the records of a
@@ -32,6 +32,9 @@ final class DifferencesPage {
             - *safer:* Kafka's behavior can lose, misreport or disclose data, accepts a stale or invalid request, or stops a client.
             - *design:* it follows from how Moldau stores its state or processes requests, or from a feature that Kafka lacks.
 
+            `A → B` means that Moldau may return the error code B where Kafka returns A. Any code on the left may be paired with any on the
+            right, and NONE means success. Only these codes and those of [single cases](#error-codes) may differ.
+
             | difference | kept as | responses to |
             |---|---|---|
             """;
@@ -41,11 +44,8 @@ final class DifferencesPage {
 
             ## Error codes
 
-            These are all cases in which the comparison accepts different error codes. In each row, any of Kafka's
-            codes may be paired with any of Moldau's. NONE means success.
-
-            | response to | Kafka | Moldau | case |
-            |---|---|---|---|
+            | response to | Kafka → Moldau | case |
+            |---|---|---|
             """;
 
     private DifferencesPage() {}
@@ -54,30 +54,42 @@ final class DifferencesPage {
         var text = new StringBuilder(HEADER);
         for (var entry : IntendedDifferences.all()) {
             text.append(
-                    "| %s | %s | %s |\n"
-                            .formatted(entry.reason(), entry.category(), apis(entry.rules())));
+                    "| %s%s | %s | %s |\n"
+                            .formatted(
+                                    entry.reason(),
+                                    codesOf(entry),
+                                    entry.category(),
+                                    apis(entry.rules())));
         }
         text.append(ERRORS_HEADER);
         IntendedDifferences.all().stream()
-                .flatMap(entry ->
-                        entry.rules().stream()
-                                .filter(Rule::namesErrorCode)
-                                .map(rule -> errorRow(entry, rule)))
+                .flatMap(entry -> entry.rules().stream())
+                .filter(rule -> rule.namesErrorCode() && !rule.caseText().isEmpty())
+                .map(rule ->
+                        "| %s | %s | %s |\n"
+                                .formatted(apis(List.of(rule)), pair(rule), rule.caseText()))
                 .distinct()
                 .sorted()
                 .forEach(text::append);
         return text.toString();
     }
 
-    private static String errorRow(Entry entry, Rule rule) {
-        return "| %s | %s | %s | %s |\n"
-                .formatted(
-                        apis(List.of(rule)),
-                        codes(rule.expected()),
-                        codes(rule.actual()),
-                        rule.caseText().isEmpty()
-                                ? entry.reason().split("(?<=\\.) ", 2)[0]
-                                : rule.caseText());
+    /// Names the APIs of a pair only if they are not all of the entry's.
+    private static String codesOf(Entry entry) {
+        var pairs =
+                entry.rules().stream()
+                        .filter(rule -> rule.namesErrorCode() && rule.caseText().isEmpty())
+                        .map(rule ->
+                                apis(List.of(rule)).equals(apis(entry.rules()))
+                                        ? pair(rule)
+                                        : apis(List.of(rule)) + ": " + pair(rule))
+                        .distinct()
+                        .collect(Collectors.joining("; "));
+        return pairs.isEmpty() ? "" : " (" + pairs + ")";
+    }
+
+    private static String pair(Rule rule) {
+        return codes(rule.expected()) + " → " + codes(rule.actual());
     }
 
     private static String apis(List<Rule> rules) {

@@ -28,8 +28,8 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Generates the tables of docs/reference/commands.md from the picocli commands. The test is in
-/// this module because the `chaos` commands are.
+/// Generates the lists of docs/reference/commands.md from the picocli commands. The test is in this
+/// module because the `chaos` commands are.
 class CommandsDocumentTest {
     private static final String PAGE = "reference/commands.md";
     private static final Pattern ENVIRONMENT_DEFAULT =
@@ -39,6 +39,12 @@ class CommandsDocumentTest {
 
     private static final List<String> FORMAT_ROW =
             List.of(code("--format table|json"), "output format");
+    private static final String RULE =
+            """
+            A command takes the [connection options](#connection-options) and [`--format table|json`](#json-output), unless its section says
+            otherwise. Some commands also take this option:
+
+            """;
     private static final int SHARED_OPTIONS_MIN = 3;
 
     /// The rows that have been printed, by command.
@@ -52,21 +58,24 @@ class CommandsDocumentTest {
     private final List<OptionSpec> connectionOptions =
             new CommandLine(new ClientOptions()).getCommandSpec().options();
 
+    private final OptionSpec adminOption =
+            root.subcommands().get("top").getCommandSpec().findOption("--admin");
+
     @Test
     void documentMatchesTheCommands() throws IOException {
         var overview =
-                subcommands(root)
-                        .map(command ->
-                                List.of(
-                                        link(command),
-                                        description(command).split("(?<=\\.) ", 2)[0]))
-                        .toList();
+                subcommands(root).map(command -> List.of(link(command), purpose(command))).toList();
         var sections = subcommands(root).map(command -> section(command, "###"));
 
         new GeneratedSection(PAGE, "overview")
                 .verify(table(List.of("Command", "Purpose"), overview));
         new GeneratedSection(PAGE, "connection").verify(arguments(connectionOptions));
-        new GeneratedSection(PAGE, "commands").verify(sections.collect(Collectors.joining()));
+        new GeneratedSection(PAGE, "commands")
+                .verify(
+                        RULE
+                                + arguments(List.of(adminOption))
+                                + "\n"
+                                + sections.collect(Collectors.joining()));
     }
 
     @Test
@@ -89,10 +98,21 @@ class CommandsDocumentTest {
         return "[%s](#%s)".formatted(code(command.name()), command.qualifiedName("-"));
     }
 
+    private static String purpose(CommandSpec command) {
+        return description(command).split("(?<=\\.) ", 2)[0];
+    }
+
     private String section(CommandSpec command, String heading) {
         var text = new StringBuilder();
+        // The overview has the purpose of a group of commands.
+        boolean isGroup = command.parent().equals(root) && !command.subcommands().isEmpty();
+        var about = description(command).substring(isGroup ? purpose(command).length() : 0).strip();
         text.append(
-                "%s %s\n\n%s".formatted(heading, command.qualifiedName(), description(command)));
+                "%s %s%s"
+                        .formatted(
+                                heading,
+                                command.qualifiedName(),
+                                about.isEmpty() ? "" : "\n\n" + about));
         var own =
                 Stream.<ArgSpec>concat(
                                 command.positionalParameters().stream(),
@@ -101,16 +121,8 @@ class CommandsDocumentTest {
                                                 !option.usageHelp() && !option.versionHelp()))
                         .filter(argument -> !argument.hidden())
                         .collect(Collectors.toCollection(ArrayList::new));
-        var shared = new ArrayList<String>();
-        if (names(command.options()).containsAll(names(connectionOptions))) {
-            own.removeIf(argument -> names(connectionOptions).contains(nameOf(argument)));
-            shared.add("the [connection options](#connection-options)");
-        }
-        if (own.removeIf(argument -> row(argument).equals(FORMAT_ROW))) {
-            shared.add("[`--format`](#json-output)");
-        }
-        if (!shared.isEmpty()) {
-            text.append(" Takes %s.".formatted(String.join(" and ", shared)));
+        if (command.subcommands().isEmpty()) {
+            text.append(referToCommonOptions(command, own));
         }
         text.append(referToEarlierOptions(command, own));
         text.append("\n\n");
@@ -125,8 +137,27 @@ class CommandsDocumentTest {
         return text.toString();
     }
 
-    /// Removes from `own` each group of options that an earlier command's table has, and returns
-    /// the sentences that link to those tables.
+    /// Removes from `own` the options that the page describes once, and returns the sentences that
+    /// say how the command departs from the page's rule.
+    private String referToCommonOptions(CommandSpec command, List<ArgSpec> own) {
+        var absent = new ArrayList<String>();
+        if (names(command.options()).containsAll(names(connectionOptions))) {
+            own.removeIf(argument -> names(connectionOptions).contains(nameOf(argument)));
+        } else {
+            absent.add("connection options");
+        }
+        own.removeIf(argument -> row(argument).equals(FORMAT_ROW));
+        if (command.findOption("--format") == null) {
+            absent.add(code("--format"));
+        }
+        var text = absent.isEmpty() ? "" : " No %s.".formatted(String.join(" or ", absent));
+        return own.removeIf(argument -> row(argument).equals(row(adminOption)))
+                ? text + " Takes [`--admin`](#commands)."
+                : text;
+    }
+
+    /// Removes from `own` each group of options that an earlier command's list has, and returns the
+    /// sentences that link to those lists.
     private String referToEarlierOptions(CommandSpec command, List<ArgSpec> own) {
         var text = new StringBuilder();
         tables.forEach((earlier, rows) -> {
@@ -174,9 +205,9 @@ class CommandsDocumentTest {
     }
 
     private static String arguments(List<? extends ArgSpec> arguments) {
-        return table(
-                List.of("Argument", "Description"),
-                arguments.stream().map(CommandsDocumentTest::row).toList());
+        return arguments.stream()
+                .map(argument -> "- " + String.join(": ", row(argument)) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String syntax(ArgSpec argument) {

@@ -27,10 +27,12 @@ import io.moldau.broker.config.definition.TlsSettings;
 import io.moldau.broker.config.definition.TokenSettings;
 import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.broker.config.definition.TransactionSettings;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
@@ -83,6 +85,10 @@ final class SettingsDocument {
               [replication defaults](../concepts/replication.md) than the tables show.
             """;
 
+    private static final Pattern BOUND =
+            Pattern.compile(
+                    "The \\w+est (\\S+) that a (?:consumer )?group may set as an override\\.");
+
     private SettingsDocument() {}
 
     static String text() {
@@ -114,9 +120,12 @@ final class SettingsDocument {
         broker(text, "Metrics", MetricsSettings.ALL);
         broker(text, "Topics", LogSettings.TOPICS);
         broker(text, "Records", LogSettings.RECORDS);
-        broker(text, "Segments", LogSettings.SEGMENTS);
-        broker(text, "Retention", LogSettings.RETENTION);
-        broker(text, "Flushing", LogSettings.FLUSHING);
+        broker(
+                text,
+                "Segments, retention and flushing",
+                Stream.of(LogSettings.SEGMENTS, LogSettings.RETENTION, LogSettings.FLUSHING)
+                        .flatMap(List::stream)
+                        .toList());
         broker(
                 text,
                 "Compaction",
@@ -127,6 +136,7 @@ final class SettingsDocument {
         broker(text, "Groups, offsets and producers", GroupSettings.ALL);
         broker(text, "Share groups", ShareSettings.ALL);
         broker(text, "Streams groups", StreamsSettings.ALL);
+        bounds(text);
         broker(text, "Transactions", TransactionSettings.ALL);
         topics(text);
         ignored(text);
@@ -135,29 +145,79 @@ final class SettingsDocument {
     }
 
     private static void broker(StringBuilder text, String title, List<Setting> settings) {
+        var rows =
+                settings.stream()
+                        .filter(setting ->
+                                !isOnlyTopicDefault(setting) && boundOf(setting).isEmpty())
+                        .toList();
+        if (rows.isEmpty()) {
+            return;
+        }
         text.append("\n## ").append(title).append("\n\n");
         text.append(
                 "| Setting | Default | Valid values | Update mode | Description |\n"
                         + "|---|---|---|---|---|\n");
-        for (Setting setting : settings) {
+        for (Setting setting : rows) {
             row(
                     text,
                     code(setting.name()),
                     defaultOf(setting),
                     validValues(setting),
-                    setting.updateMode()
-                            + (CommonSettings.contains(setting.name()) ? ", common" : ""),
-                    description(setting));
+                    updateMode(setting),
+                    setting.documentation());
         }
     }
 
-    /// Links to a topic setting that has the same description.
-    private static String description(Setting setting) {
-        return SettingTable.topic().stream()
-                .filter(topic -> topic.setting().documentation().equals(setting.documentation()))
-                .findFirst()
-                .map(topic -> "The default of [%s](#topic-settings).".formatted(code(topic.name())))
-                .orElse(setting.documentation());
+    private static String updateMode(Setting setting) {
+        return setting.updateMode() + (CommonSettings.contains(setting.name()) ? ", common" : "");
+    }
+
+    /// Returns true if the table of topic settings says everything about this broker setting.
+    private static boolean isOnlyTopicDefault(Setting setting) {
+        return updateMode(setting).equals("cluster-wide, common")
+                && SettingTable.topic().stream()
+                        .filter(topic -> topic.synonymNames().contains(setting.name()))
+                        .map(TopicSetting::setting)
+                        .anyMatch(topic ->
+                                topic.documentation().equals(setting.documentation())
+                                        && defaultOf(topic).equals(defaultOf(setting))
+                                        && validValues(topic).equals(validValues(setting)));
+    }
+
+    /// Returns the group setting whose overrides this broker setting bounds.
+    private static Optional<String> boundOf(Setting setting) {
+        var bound = BOUND.matcher(setting.documentation());
+        return bound.matches() && updateMode(setting).equals("read-only")
+                ? Optional.of(bound.group(1))
+                : Optional.empty();
+    }
+
+    private static void bounds(StringBuilder text) {
+        text.append(
+                """
+
+                ## Bounds of group settings
+
+                These read-only broker settings bound the overrides of a group. A cell has the name, the default and the valid values.
+
+                | Group setting | Lowest value | Highest value |
+                |---|---|---|
+                """);
+        var cells = new LinkedHashMap<String, String[]>();
+        for (Setting setting : SettingTable.broker()) {
+            boundOf(setting)
+                    .ifPresent(name -> {
+                        var row =
+                                cells.computeIfAbsent(name, _ -> new String[] {code(name), "", ""});
+                        row[setting.name().matches("group\\.\\w+\\.min\\..*") ? 1 : 2] =
+                                String.join(
+                                        ", ",
+                                        code(setting.name()),
+                                        defaultOf(setting),
+                                        validValues(setting));
+                    });
+        }
+        cells.values().forEach(row -> row(text, row));
     }
 
     private static void topics(StringBuilder text) {
@@ -165,7 +225,8 @@ final class SettingsDocument {
         text.append(
                 "If a topic has no override, its value comes from the first broker setting in the"
                         + " last column");
-        text.append(" that is set.\n\n");
+        text.append(
+                " that is set. A broker setting\nwithout a row of its own is cluster-wide and common, and has the default and the valid values of its topic setting.\n\n");
         text.append(
                 "| Setting | Default | Valid values | Description | Broker settings |\n"
                         + "|---|---|---|---|---|\n");
@@ -186,14 +247,13 @@ final class SettingsDocument {
         text.append("\n## Ignored settings\n\n");
         text.append(
                 "The node logs one warning for each of these that is set. Those that are dynamic in Kafka can also be changed\nat run time: the value is stored, and the node logs the warning.\n\n"
-                        + "| Settings | Warning |\n"
+                        + "| Settings | Why they have no effect |\n"
                         + "|---|---|\n");
         UnsupportedKafkaSettings.ignoredByReason()
-                .forEach((reason, names) -> row(text, codes(names), reason));
-        Map<String, Set<String>> obsolete =
-                Map.of("is obsolete and has no effect", UnrecognizedSettings.obsolete());
-        obsolete.forEach((reason, names) -> row(text, codes(names), reason));
-        row(text, code("zookeeper.*"), "is not needed: the metadata quorum is built in");
+                .forEach((reason, names) ->
+                        row(text, codes(names), reason.replace("has no effect: ", "")));
+        row(text, codes(UnrecognizedSettings.obsolete()), "obsolete");
+        row(text, code("zookeeper.*"), "the metadata quorum is built in");
     }
 
     private static void refused(StringBuilder text) {

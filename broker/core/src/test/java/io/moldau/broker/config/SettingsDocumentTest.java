@@ -29,7 +29,14 @@ class SettingsDocumentTest {
 
     @Test
     void documentListsEverySetting() {
-        var rows = SettingsDocument.text().lines().filter(line -> line.startsWith("| `")).toList();
+        // In these tables, only the cells for names have settings in code spans.
+        var rows =
+                SettingsDocument.text()
+                        .lines()
+                        .dropWhile(line -> !line.startsWith("## "))
+                        .takeWhile(line -> !line.equals("## Ignored settings"))
+                        .filter(line -> line.startsWith("| `"))
+                        .toList();
 
         assertThat(
                         Stream.concat(
@@ -38,8 +45,8 @@ class SettingsDocumentTest {
                                                 !ObjectStoreSettings.OTHER_STORES.contains(setting))
                                         .map(Setting::name),
                                 SettingTable.topic().stream().map(TopicSetting::name)))
-                .allSatisfy(name ->
-                        assertThat(rows).anyMatch(row -> row.startsWith("| `" + name + "` |")));
+                .allSatisfy(
+                        name -> assertThat(rows).anyMatch(row -> row.contains(" `" + name + "`")));
     }
 
     @Test
