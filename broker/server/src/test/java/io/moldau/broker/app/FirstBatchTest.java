@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -79,6 +80,21 @@ class FirstBatchTest {
         assertThat(retried).containsOnly(Errors.NONE);
         assertThat(nodes.clients().readValues("new", 0))
                 .containsExactly("8-0", "7-0", "7-1", "7-2");
+    }
+
+    /// A deleted topic of the same name has acknowledged the batch of the late request.
+    @Test
+    void aLateRequestDoesNotStopTheProducer() throws Exception {
+        nodes.clients().createTopic("late", 1);
+        produce("late", 7, 3);
+
+        var errors = new ArrayList<Errors>();
+        for (int sequence : List.of(5, 6, 5, 6, 5, 6)) {
+            errors.add(produce("late", 7, sequence));
+        }
+
+        assertThat(errors).endsWith(Errors.NONE, Errors.NONE);
+        assertThat(nodes.clients().readValues("late", 0)).containsExactly("7-5", "7-6");
     }
 
     @Test

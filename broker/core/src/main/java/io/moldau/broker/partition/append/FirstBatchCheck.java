@@ -4,7 +4,10 @@ import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
+import io.moldau.metadata.ProducerEpoch;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
@@ -23,9 +26,23 @@ final class FirstBatchCheck {
     /// A producer that has not retried within the longest default `delivery.timeout.ms` has left.
     static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-    private final FirstSequences rejected = new FirstSequences();
+    /// Further producers may start anywhere.
+    private static final int PRODUCERS_MAX = 64;
+
+    /// By producer id. Null while there are none, as in most partitions.
+    private @Nullable Map<Long, Attempt> attempts;
+
     private final Clock clock;
     private long rejectedNanos;
+
+    /// The latest series of a producer's batches with rising sequences. Each series replaces the
+    /// previous one, which may have been a late request for a batch that the producer never
+    /// retries.
+    private record Attempt(short epoch, int oldest, int newest) {
+        Attempt then(int sequence) {
+            return new Attempt(epoch, sequence > newest ? oldest : sequence, sequence);
+        }
+    }
 
     FirstBatchCheck(Clock clock) {
         this.clock = clock;
@@ -34,22 +51,25 @@ final class FirstBatchCheck {
     /// Notes a batch that was rejected before [#check]. A later batch is then not the producer's
     /// oldest.
     void onRejected(ByteBuffer records) {
-        if (!rejected.isEmpty() && records.remaining() >= BatchLayout.HEADER_BYTES) {
+        if (attempts != null && records.remaining() >= BatchLayout.HEADER_BYTES) {
             var producer = TransactionAppender.producerOf(records);
-            if (rejected.limitOf(producer) >= 0) {
-                rejected.limit(producer, TransactionAppender.sequenceOf(records), false);
+            var attempt = attemptOf(producer);
+            if (attempt != null) {
+                attempts.put(
+                        producer.producerId(),
+                        attempt.then(TransactionAppender.sequenceOf(records)));
             }
         }
     }
 
     /// Returns null if the batch, which is not validated yet, may be passed to the log.
     AppendResult.@Nullable Rejected check(ByteBuffer records, PartitionLog log) {
-        if ((log.logEndOffset() > 0 && rejected.isEmpty())
+        if ((log.logEndOffset() > 0 && attempts == null)
                 || records.remaining() < BatchLayout.HEADER_BYTES) {
             return null;
         }
         if (log.logEndOffset() > 0 && clock.monotonicNanos() - rejectedNanos > RETRY_NANOS_MAX) {
-            rejected.clear();
+            attempts = null;
             return null;
         }
         var producer = TransactionAppender.producerOf(records);
@@ -57,22 +77,40 @@ final class FirstBatchCheck {
         if (producer.producerId() < 0 || sequence < 0) {
             return null;
         }
-        int lowest = rejected.limitOf(producer);
+        var attempt = attemptOf(producer);
         if (sequence == 0
-                || sequence == lowest
+                || (attempt != null && sequence == attempt.oldest())
                 || log.transactions().hasBatchesOf(producer.producerId())) {
-            rejected.remove(producer);
+            forget(producer);
             return null;
         }
-        // A producer whose entry was dropped would be rejected each time.
-        if (lowest < 0 && (log.logEndOffset() > 0 || rejected.isFull())) {
+        attempts = attempts == null ? new HashMap<>() : attempts;
+        if (attempt != null) {
+            attempts.put(producer.producerId(), attempt.then(sequence));
+        } else if (log.logEndOffset() > 0 || attempts.size() >= PRODUCERS_MAX) {
             return null;
+        } else {
+            attempts.merge(
+                    producer.producerId(),
+                    new Attempt(producer.epoch(), sequence, sequence),
+                    (known, next) -> next.epoch() > known.epoch() ? next : known);
         }
-        rejected.limit(producer, sequence, false);
         rejectedNanos = clock.monotonicNanos();
         return AppendResult.Rejected.of(
                 Errors.LEADER_NOT_AVAILABLE,
                 "the partition is new, and producer %s starts with sequence number %s; retry its oldest batch"
                         .formatted(producer.producerId(), sequence));
+    }
+
+    private @Nullable Attempt attemptOf(ProducerEpoch producer) {
+        var attempt = attempts == null ? null : attempts.get(producer.producerId());
+        return attempt != null && attempt.epoch() == producer.epoch() ? attempt : null;
+    }
+
+    private void forget(ProducerEpoch producer) {
+        if (attempts != null) {
+            attempts.remove(producer.producerId());
+            attempts = attempts.isEmpty() ? null : attempts;
+        }
     }
 }

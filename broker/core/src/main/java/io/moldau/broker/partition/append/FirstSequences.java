@@ -35,20 +35,6 @@ final class FirstSequences {
                 : limit.epoch() != producer.epoch() || sequence <= limit.sequence();
     }
 
-    /// Returns -1 if this epoch of the producer has no limit.
-    int limitOf(ProducerEpoch producer) {
-        var limit = limits == null ? null : limits.get(producer.producerId());
-        return limit == null || limit.epoch() != producer.epoch() ? -1 : limit.sequence();
-    }
-
-    boolean isFull() {
-        return limits != null && limits.size() >= PRODUCERS_MAX;
-    }
-
-    boolean isEmpty() {
-        return limits == null || limits.isEmpty();
-    }
-
     /// @param sequence may be negative if it is from a corrupt batch
     void limit(ProducerEpoch producer, int sequence, boolean isVersion2) {
         if (limits == null) {
@@ -61,10 +47,6 @@ final class FirstSequences {
         if (limits.size() > PRODUCERS_MAX) {
             limits.pollFirstEntry();
         }
-    }
-
-    void clear() {
-        limits = null;
     }
 
     void remove(ProducerEpoch producer) {
