@@ -145,11 +145,7 @@ final class SettingsDocument {
     }
 
     private static void broker(StringBuilder text, String title, List<Setting> settings) {
-        var rows =
-                settings.stream()
-                        .filter(setting ->
-                                !isOnlyTopicDefault(setting) && boundOf(setting).isEmpty())
-                        .toList();
+        var rows = settings.stream().filter(SettingsDocument::hasOwnRow).toList();
         if (rows.isEmpty()) {
             return;
         }
@@ -166,6 +162,11 @@ final class SettingsDocument {
                     updateMode(setting),
                     setting.documentation());
         }
+    }
+
+    /// Returns false for a broker setting that is in the row of a topic setting or a group setting.
+    static boolean hasOwnRow(Setting setting) {
+        return !isOnlyTopicDefault(setting) && boundOf(setting).isEmpty();
     }
 
     private static String updateMode(Setting setting) {

@@ -3,7 +3,6 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.definition.ObjectStoreSettings;
-import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.testing.Checkout;
@@ -29,24 +28,22 @@ class SettingsDocumentTest {
 
     @Test
     void documentListsEverySetting() {
-        // In these tables, only the cells for names have settings in code spans.
-        var rows =
-                SettingsDocument.text()
-                        .lines()
-                        .dropWhile(line -> !line.startsWith("## "))
-                        .takeWhile(line -> !line.equals("## Ignored settings"))
-                        .filter(line -> line.startsWith("| `"))
-                        .toList();
+        var rows = SettingsDocument.text().lines().filter(line -> line.startsWith("| `")).toList();
 
-        assertThat(
-                        Stream.concat(
-                                SettingTable.broker().stream()
-                                        .filter(setting ->
-                                                !ObjectStoreSettings.OTHER_STORES.contains(setting))
-                                        .map(Setting::name),
-                                SettingTable.topic().stream().map(TopicSetting::name)))
-                .allSatisfy(
-                        name -> assertThat(rows).anyMatch(row -> row.contains(" `" + name + "`")));
+        assertThat(SettingTable.topic())
+                .allSatisfy(topic ->
+                        assertThat(rows)
+                                .anyMatch(row -> row.startsWith("| `" + topic.name() + "` |")));
+        assertThat(SettingTable.broker())
+                .filteredOn(setting -> !ObjectStoreSettings.OTHER_STORES.contains(setting))
+                .allSatisfy(setting -> {
+                    var name = "`" + setting.name() + "`";
+                    assertThat(rows)
+                            .anyMatch(row ->
+                                    SettingsDocument.hasOwnRow(setting)
+                                            ? row.startsWith("| " + name + " |")
+                                            : row.contains(name));
+                });
     }
 
     @Test
