@@ -18,6 +18,8 @@ Any other error gives the response "failed REASON". The parent process writes th
 
 CLIENT_SECURITY in the environment has the Java client's settings for SASL_SSL with SCRAM, as lines of KEY=VALUE. It is empty for plaintext.
 """
+from __future__ import annotations
+
 import os
 import re
 import sys
