@@ -22,6 +22,11 @@ final class SampleAnalysis {
     /// each class are a series of their own.
     private static final long OBJECTS_TOLERANCE = 1_000;
 
+    /// Ratis has one object of this class for each entry of the quorum's log. A log that is never
+    /// purged shows in the size of the heap and of the quorum's directory.
+    static final String LOG_ENTRY =
+            "org.apache.ratis.server.raftlog.segmented.LogSegment$LogRecord";
+
     private static final int FAILED_PERCENT_MAX = 1;
     private static final int COMPLETED_PERCENT_MIN = 25;
 
@@ -73,20 +78,42 @@ final class SampleAnalysis {
             }
             for (var type :
                     new TreeSet<>(late.getLast().nodes().get(node - 1).objects().keySet())) {
-                var trend =
-                        trend(
-                                node,
-                                "objects of " + type,
-                                usage ->
-                                        usage.objects()
-                                                .getOrDefault(type, ClassHistogram.OBJECTS_MIN),
-                                OBJECTS_TOLERANCE);
-                if (trend.grows()) {
+                var trend = trend(node, "objects of " + type, objectsOf(type), OBJECTS_TOLERANCE);
+                if (trend.grows() && growsApartFromTheLog(node, type)) {
                     trends.add(trend);
                 }
             }
         }
         return trends;
+    }
+
+    private static ToLongFunction<Sample.Usage> objectsOf(String type) {
+        return usage -> usage.objects().getOrDefault(type, ClassHistogram.OBJECTS_MIN);
+    }
+
+    /// A purge of the quorum's log keeps up to a segment more than it must. The number of kept
+    /// entries drifts from purge to purge, so the lowest values of their objects can rise without a
+    /// leak.
+    private boolean growsApartFromTheLog(int node, String type) {
+        var objects = objectsOf(type);
+        var entries = objectsOf(LOG_ENTRY);
+        // A least-squares fit of the changes between samples, which the purges dominate.
+        double products = 0;
+        double squares = 0;
+        for (int i = 1; i < samples.size(); i++) {
+            var before = samples.get(i - 1).nodes().get(node - 1);
+            var after = samples.get(i).nodes().get(node - 1);
+            double added = (double) (entries.applyAsLong(after) - entries.applyAsLong(before));
+            products += added * (double) (objects.applyAsLong(after) - objects.applyAsLong(before));
+            squares += added * added;
+        }
+        long perEntry = squares == 0 ? 0 : Math.max(0, Math.round(products / squares));
+        return trend(
+                        node,
+                        type,
+                        usage -> objects.applyAsLong(usage) - perEntry * entries.applyAsLong(usage),
+                        OBJECTS_TOLERANCE)
+                .grows();
     }
 
     private Trend trend(int node, String name, ToLongFunction<Sample.Usage> value, long tolerance) {

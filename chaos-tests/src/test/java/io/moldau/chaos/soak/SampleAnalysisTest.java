@@ -7,6 +7,7 @@ import io.moldau.chaos.soak.load.OperationCounts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -27,6 +28,7 @@ class SampleAnalysisTest {
     private Measure measure = Measure.HEAP;
     private LongUnaryOperator values = _ -> 0;
     private LongUnaryOperator objects = _ -> 0;
+    private LongUnaryOperator logEntries = _ -> 0;
     private LongFunction<OperationCounts> topics = time -> new OperationCounts(time, 0, "");
 
     /// Only the second node, and only the operations on topics, follow the fields of this test.
@@ -35,8 +37,12 @@ class SampleAnalysisTest {
         for (long time = 10; time <= seconds; time += random.nextInt(5, 16)) {
             var operations = new EnumMap<Activity, OperationCounts>(Activity.class);
             operations.put(Activity.TOPICS, topics.apply(time));
-            var usage = usage(values.applyAsLong(time), objects.applyAsLong(time));
-            samples.add(new Sample(time, List.of(usage(0, 0), usage), operations));
+            var usage =
+                    usage(
+                            values.applyAsLong(time),
+                            objects.applyAsLong(time),
+                            logEntries.applyAsLong(time));
+            samples.add(new Sample(time, List.of(usage(0, 0, 0), usage), operations));
         }
         var analysis = new SampleAnalysis(samples);
         return new SoakReport(analysis, analysis.totals(), analysis.problems(), Path.of("out"));
@@ -46,14 +52,15 @@ class SampleAnalysisTest {
         return report(new Random(1));
     }
 
-    private Sample.Usage usage(long value, long objectCount) {
+    private Sample.Usage usage(long value, long objectCount, long entryCount) {
         var all = new EnumMap<Measure, Long>(Measure.class);
         for (var each : Measure.values()) {
             all.put(each, each == measure ? value : 0);
         }
-        return new Sample.Usage(
-                all,
-                objectCount < ClassHistogram.OBJECTS_MIN ? Map.of() : Map.of("a.B", objectCount));
+        var counts =
+                new HashMap<>(Map.of("a.B", objectCount, SampleAnalysis.LOG_ENTRY, entryCount));
+        counts.values().removeIf(count -> count < ClassHistogram.OBJECTS_MIN);
+        return new Sample.Usage(all, counts);
     }
 
     /// Returns a saw-tooth of 16 MiB with a period of one to ten minutes, plus noise.
@@ -77,6 +84,32 @@ class SampleAnalysisTest {
 
             assertThat(report(random).exitStatus()).isZero();
         }
+    }
+
+    /// A snapshot every 20,000 entries purges the log's full segments, which have 9,450 entries.
+    private static long entriesAt(long time) {
+        long written = 95 * time;
+        return 5_000 + written - written / 20_000 * 20_000 / 9_450 * 9_450;
+    }
+
+    @Test
+    void objectsOfTheEntriesThatAPurgeKeepsAreNotGrowth() {
+        seconds = HOUR + 20;
+        logEntries = SampleAnalysisTest::entriesAt;
+        objects = time -> 16_000 + 2 * entriesAt(time);
+
+        assertThat(report().problems()).isEmpty();
+    }
+
+    @Test
+    void aLeakIsFoundInAClassThatTheEntriesAlsoUse() {
+        logEntries = SampleAnalysisTest::entriesAt;
+        objects = time -> 2 * entriesAt(time) + 10 * time;
+
+        assertThat(report().problems())
+                .singleElement()
+                .asString()
+                .startsWith("objects of a.B grew on node 2");
     }
 
     @Test
