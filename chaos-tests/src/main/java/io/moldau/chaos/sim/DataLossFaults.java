@@ -52,6 +52,15 @@ final class DataLossFaults {
         if (!node.isAlive() || !canFailSyncs(node)) {
             return;
         }
+        if (node.disk().isSwapped()) {
+            // The node cannot mark the log, so a later power loss can leave corrupt flushed
+            // records.
+            // The checkers expect corruption, and require its repair, only in seeds with bit rot.
+            if (!cluster.scenario().has(SimFault.BIT_ROT)) {
+                return;
+            }
+            hasBitRot[node.id()] = true;
+        }
         Arrays.fill(mayLackData[node.id()], true);
         node.disk().failSyncs(1 + cluster.scenario().logCount());
         for (int partition = 0; partition < cluster.scenario().logCount(); partition++) {

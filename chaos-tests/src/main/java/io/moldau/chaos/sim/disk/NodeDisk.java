@@ -119,6 +119,10 @@ public final class NodeDisk {
         }
     }
 
+    public boolean isSwapped() {
+        return swap != null;
+    }
+
     /// Mounts the original log directory again.
     public void endSwap() {
         if (swap != null) {
