@@ -44,6 +44,11 @@ final class ComparisonParticipant {
             return;
         }
         var log = logHandle.log();
+        if (logHandle.ackableEndOffset() < log.logEndOffset()) {
+            // The winner becomes the ISR, and is then trusted to have synced what its topic
+            // requires.
+            return;
+        }
         var known = comparison.reportOf(context.nodeId());
         if (known == null || known.log().endOffset() != log.logEndOffset()) {
             reportedEpoch = image.leaderEpoch();
