@@ -75,16 +75,17 @@ public final class BrokerConfig extends SettingValues {
     /// A port that is open only by default is not checked, because the node starts without it.
     private void validatePorts() {
         var ports = new PortConflicts();
-        for (var listener : listeners()) {
-            ports.add(
-                    "the listener " + listener.name(),
-                    new HostPort(listener.host(), listener.port()));
+        for (var listener : listeners()) { // ListenerParser has compared these with each other.
+            var _ =
+                    ports.register(
+                            "the listener " + listener.name(),
+                            new HostPort(listener.host(), listener.port()));
         }
         var cluster = cluster();
         if (find(ClusterSettings.LISTEN).isPresent()) {
             ports.add(ClusterSettings.LISTEN.name(), cluster.listen());
         } else if (cluster.listenRequired()) {
-            var _ = ports.claim("the port between nodes", cluster.listen());
+            var _ = ports.register("the port between nodes", cluster.listen());
         }
         if (cluster.adminRequired()) {
             cluster.admin()

@@ -119,7 +119,7 @@ final class ListenerParser {
     private static void checkPorts(Map<String, Entry> bound) {
         var ports = new PortConflicts();
         for (Entry entry : bound.values()) {
-            var other = ports.claim(entry.name(), new HostPort(entry.host(), entry.port()));
+            var other = ports.register(entry.name(), new HostPort(entry.host(), entry.port()));
             if (other.isPresent()) {
                 throw new InvalidSettingException(
                         "listeners assigns port %s to both %s and %s; each listener needs its own port."

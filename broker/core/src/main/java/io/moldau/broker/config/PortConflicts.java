@@ -11,30 +11,30 @@ import org.jspecify.annotations.NullMarked;
 /// addresses.
 @NullMarked
 final class PortConflicts {
-    private final Map<String, HostPort> addressesByUser = new LinkedHashMap<>();
+    private final Map<String, HostPort> addressesByServer = new LinkedHashMap<>();
 
-    /// @param user the server, as the message names it
+    /// @param server its name in the message
     /// @throws InvalidSettingException if the address overlaps an earlier one
-    void add(String user, HostPort address) {
-        var other = claim(user, address);
+    void add(String server, HostPort address) {
+        var other = register(server, address);
         if (other.isPresent()) {
             throw new InvalidSettingException(
                     "%s has port %s, which %s also uses; give each its own port."
-                            .formatted(user, address.port(), other.get()));
+                            .formatted(server, address.port(), other.get()));
         }
     }
 
-    /// Adds an address, and returns the first earlier user whose address overlaps it.
-    Optional<String> claim(String user, HostPort address) {
+    /// Adds an address, and returns the first earlier server whose address overlaps it.
+    Optional<String> register(String server, HostPort address) {
         var other =
-                addressesByUser.entrySet().stream()
+                addressesByServer.entrySet().stream()
                         .filter(taken ->
                                 address.port() != 0
                                         && address.port() == taken.getValue().port()
                                         && overlap(address.host(), taken.getValue().host()))
                         .map(Map.Entry::getKey)
                         .findFirst();
-        addressesByUser.put(user, address);
+        addressesByServer.put(server, address);
         return other;
     }
 
