@@ -1,7 +1,10 @@
 package io.moldau.broker.storage;
 
 import io.moldau.env.DaemonThreads;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /// A small thread pool per data directory for operations that block on the disk, so that shard
 /// threads do not have to.
@@ -22,6 +25,11 @@ final class FlushExecutor implements DiskExecutor {
     @Override
     public void execute(Runnable sync) {
         threads.execute(sync);
+    }
+
+    @Override
+    public Executor timer(long delayMs) {
+        return CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run);
     }
 
     @Override

@@ -5,10 +5,8 @@ import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -64,10 +62,7 @@ final class ManagedDirectory {
         this.createExecutor =
                 new BurstDelayingExecutor(
                         new ConcurrencyLimitedExecutor(flusher, 1),
-                        CompletableFuture.delayedExecutor(
-                                BurstDelayingExecutor.INTERVAL_MS,
-                                TimeUnit.MILLISECONDS,
-                                Runnable::run));
+                        flusher.timer(BurstDelayingExecutor.INTERVAL_MS));
         this.logStartCheckpoint =
                 new CoalescedWrite(
                         this::executeWrite,

@@ -28,6 +28,8 @@ public final class EventScheduler {
     private final PriorityQueue<Entry> overflow = new PriorityQueue<>();
     private final boolean tracing;
     private final StringBuilder trace = new StringBuilder();
+    private final Thread owner = Thread.currentThread();
+    private volatile @Nullable Throwable foreignCall;
     private long nowMs;
     private long count;
     private long hash = 17;
@@ -40,7 +42,12 @@ public final class EventScheduler {
         return nowMs;
     }
 
+    /// A call from another thread fails the run, because the seed would not determine its history.
     public void schedule(long delayMs, Runnable action) {
+        if (!Thread.currentThread().equals(owner)) {
+            foreignCall = new Throwable(Thread.currentThread().getName());
+            return;
+        }
         long atMs = nowMs + Math.max(0, delayMs);
         if (atMs - nowMs < WHEEL_SIZE_MS) {
             actionsAt(atMs).add(action);
@@ -71,6 +78,12 @@ public final class EventScheduler {
                 actionsAt(entry.atMs()).add(entry.action());
             }
             runNow();
+        }
+        var call = foreignCall;
+        if (call != null) {
+            throw new InvariantViolation(
+                    "the thread %s has scheduled an event at %s"
+                            .formatted(call.getMessage(), List.of(call.getStackTrace())));
         }
     }
 
