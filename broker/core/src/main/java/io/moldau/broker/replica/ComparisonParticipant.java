@@ -5,6 +5,7 @@ import io.moldau.log.segment.CorruptLogException;
 import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.tier.TieredLogs;
 import java.util.ArrayDeque;
@@ -45,12 +46,9 @@ final class ComparisonParticipant {
         }
         var log = logHandle.log();
         if (logHandle.ackableEndOffset() < log.logEndOffset()) {
-            // The winner becomes the ISR, and is then trusted to have synced what its topic
-            // requires.
-            return;
+            return; // The winner becomes the ISR, which is trusted to have synced as required.
         }
-        var known = comparison.reportOf(context.nodeId());
-        if (known == null || known.log().endOffset() != log.logEndOffset()) {
+        if (lacksCurrentReport(comparison)) {
             reportedEpoch = image.leaderEpoch();
             reportedAtMs = context.nowMs();
             var id = new PartitionId(context.topicId(), context.name().partition());
@@ -62,12 +60,17 @@ final class ComparisonParticipant {
         }
     }
 
-    /// Returns true until the metadata has the report.
+    /// Returns true until the metadata has a report that matches the log.
     boolean needsTicks(PartitionImage image) {
         var comparison = image.comparison();
-        return comparison != null
-                && image.isComparingLogs()
-                && !comparison.hasAnswered(context.nodeId());
+        return comparison != null && image.isComparingLogs() && lacksCurrentReport(comparison);
+    }
+
+    private boolean lacksCurrentReport(LogComparison comparison) {
+        var known = comparison.reportOf(context.nodeId());
+        return known == null
+                || !logHandle.isOpen()
+                || known.log().endOffset() != logHandle.log().logEndOffset();
     }
 
     private static LogRange rangeOf(PartitionLog log, PartitionView view) {

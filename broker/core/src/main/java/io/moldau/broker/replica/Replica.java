@@ -389,7 +389,7 @@ public final class Replica {
         @Override
         public void onFlushed() {
             listener.onFlushed();
-            roleManager.role().onAckableEndAdvanced();
+            roleManager.onFlushed();
         }
 
         @Override

@@ -288,6 +288,14 @@ final class RoleManager implements RoleOwner {
                 role instanceof ReplicaRole.Offline ? this::applyMetadata : logHandle::log);
     }
 
+    /// Called when a flush has made more records ackable.
+    void onFlushed() {
+        role.onAckableEndAdvanced();
+        if (!stopped && role instanceof ReplicaRole.Offline) {
+            logHandle.runGuarded(() -> comparisons.update(view));
+        }
+    }
+
     /// Called when the other nodes have become available, so that this replica can lead or follow.
     void onPeersAvailable() {
         startTicks();
