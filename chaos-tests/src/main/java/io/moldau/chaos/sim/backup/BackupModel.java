@@ -167,7 +167,11 @@ final class BackupModel {
                     checkTransactions(
                             subject, restored, logIndex, cut.index(), cut.atCut().get(logIndex));
             if (name.equals(Scenario.TOPIC)) {
-                restored.checkRecords(subject, source.getEndOffset(), cut.atEnd().get(logIndex));
+                restored.checkRecords(
+                        subject,
+                        source.getEndOffset(),
+                        cut.atEnd().get(logIndex),
+                        record -> transactions.mayHaveLostAbort(logIndex, record));
             } else {
                 compactionChecks.add(
                         compaction.checkLater(

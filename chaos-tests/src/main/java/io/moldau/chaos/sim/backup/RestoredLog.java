@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -139,10 +140,17 @@ record RestoredLog(
     }
 
     /// Checks the records of the data topic below `sourceEnd`.
-    void checkRecords(String subject, long sourceEnd, CommittedRecords expected) {
+    ///
+    /// @param mayBeOmitted accepts the records that a restore may replace with an empty batch
+    void checkRecords(
+            String subject, long sourceEnd, CommittedRecords expected, LongPredicate mayBeOmitted) {
         for (var batch : batches) {
             long base = BatchLayout.baseOffset(batch, 0);
             long end = Math.min(sourceEnd, BatchLayout.lastOffset(batch, 0) + 1);
+            if (SimBatches.count(batch, 0) == 0
+                    && expected.allMatch(Math.max(base, startOffset), end, mayBeOmitted)) {
+                continue;
+            }
             // A backup removes the deleted records from the first batch.
             long first = BatchLayout.lastOffset(batch, 0) + 1 - SimBatches.count(batch, 0);
             require(

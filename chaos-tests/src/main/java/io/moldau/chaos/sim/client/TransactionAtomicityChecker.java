@@ -184,6 +184,16 @@ public final class TransactionAtomicityChecker {
                 : Optional.of(decision != null && decision.isCommit() && decision.index() <= index);
     }
 
+    /// Returns true if the record's transaction may be aborted, and its marker may be lost.
+    public boolean mayHaveLostAbort(int logIndex, long record) {
+        var origin = sent.get(new SentRecord(logIndex, record));
+        return origin != null
+                && cluster.replicationChecker().hadUncleanElection(logIndex)
+                && (states.get(origin.transaction()) != State.COMMITTED
+                        || isExempt(origin)
+                        || mayHaveLostCommitOf(origin));
+    }
+
     private boolean mayHaveLostCommitOf(Origin batch) {
         return !inKeptEpoch.contains(batch.transaction())
                 && cluster.replicationChecker()

@@ -4,6 +4,8 @@ import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.metadata.ProducerEpoch;
 import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 
 /// The committed records of one partition at one moment.
 public final class CommittedRecords {
@@ -51,6 +53,18 @@ public final class CommittedRecords {
                 .anyMatch(election -> election.mayHaveLostCommitOf(producer));
     }
 
+    /// Returns true if the range has only records that are unknown or that `condition` accepts.
+    public boolean allMatch(long from, long to, LongPredicate condition) {
+        return to <= records.length
+                && LongStream.range(from, to)
+                        .allMatch(offset ->
+                                isUnknown(offset) || condition.test(records[(int) offset]));
+    }
+
+    private boolean isUnknown(long offset) {
+        return offset < checkedFrom || records[(int) offset] == LogContentCache.UNREADABLE;
+    }
+
     public void check(String subject, long offset, long record, int epoch) {
         require(
                 offset < records.length,
@@ -59,9 +73,8 @@ public final class CommittedRecords {
                 offset,
                 records.length);
         long expected = records[(int) offset];
-        boolean isUnknown = offset < checkedFrom || expected == LogContentCache.UNREADABLE;
         require(
-                isUnknown || (expected == record && epochs[(int) offset] == epoch),
+                isUnknown(offset) || (expected == record && epochs[(int) offset] == epoch),
                 "%s has record %x of epoch %s at offset %s, which holds record %x of epoch %s",
                 subject,
                 record,

@@ -2,12 +2,17 @@ package io.moldau.broker.backup.restore;
 
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupStore;
+import io.moldau.broker.tiering.format.LostAborts;
 import io.moldau.broker.tiering.format.SegmentReader;
+import io.moldau.log.batch.BatchLayout;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.proto.backup.LogBackup;
 import io.moldau.proto.backup.OffsetRange;
 import io.moldau.proto.backup.Piece;
+import io.moldau.proto.tiering.AbortedRange;
 import io.moldau.proto.tiering.Chunk;
 import io.moldau.proto.tiering.RemoteSegment;
+import io.moldau.proto.tiering.SegmentIndex;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -37,8 +42,14 @@ final class LogObjects {
     /// A piece or a tiered segment.
     ///
     /// @param startOffset not below that of the log
+    /// @param segment null for a piece
     record Extent(
-            long startOffset, long endOffset, long sizeBytes, long maxTimestampMs, Parts parts) {
+            long startOffset,
+            long endOffset,
+            long sizeBytes,
+            long maxTimestampMs,
+            Parts parts,
+            @Nullable RemoteSegment segment) {
 
         /// Returns the size of the parts that have offsets below this one.
         long sizeBytesBelow(long offset) throws IOException {
@@ -169,6 +180,51 @@ final class LogObjects {
         return extents;
     }
 
+    /// @param extents in order; they include those after `extent`
+    LostAborts lostAbortsOf(Extent extent, Iterable<Extent> extents) throws IOException {
+        return extent.segment() == null
+                ? LostAborts.NONE
+                : LostAborts.of(
+                        extent.segment(),
+                        indexOf(extent.segment()),
+                        aborted -> haveMarker(extents, aborted));
+    }
+
+    private boolean haveMarker(Iterable<Extent> extents, AbortedRange aborted) throws IOException {
+        for (var extent : extents) {
+            if (aborted.getLastOffset() < extent.endOffset()) {
+                return extent.segment() == null
+                        ? hasMarker(extent.parts().read().getFirst(), aborted)
+                        : LostAborts.hasMarker(indexOf(extent.segment()), aborted);
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasMarker(Part piece, AbortedRange aborted) throws IOException {
+        var bytes = ByteBuffer.allocate(piece.sizeBytes());
+        piece.download().into(bytes);
+        for (int at = 0; at < bytes.limit(); at += (int) BatchLayout.sizeBytes(bytes, at)) {
+            if (BatchLayout.baseOffset(bytes, at) == aborted.getLastOffset()) {
+                return BatchLayout.isControl(bytes, at)
+                        && TxnEndMarker.read(bytes, at)
+                                .filter(marker ->
+                                        marker.producerId() == aborted.getProducerId()
+                                                && !marker.isCommit())
+                                .isPresent();
+            }
+        }
+        return false;
+    }
+
+    private SegmentIndex indexOf(RemoteSegment segment) throws IOException {
+        try {
+            return segments.index(log.getTier(), segment);
+        } catch (IOException e) {
+            throw withRemedy(e, segment.getStartOffset(), segment.getEndOffset());
+        }
+    }
+
     /// @throws BackupException if only some offsets of the object are left out
     private boolean isKept(long start, long end) throws BackupException {
         if (firstKept(start) >= end) {
@@ -191,27 +247,21 @@ final class LogObjects {
                         piece.getSizeBytes(),
                         timeMs,
                         target -> naming(start, end, () -> store.read(log, piece, target)));
-        return new Extent(start, end, piece.getSizeBytes(), timeMs, () -> List.of(part));
+        return new Extent(start, end, piece.getSizeBytes(), timeMs, () -> List.of(part), null);
     }
 
     private Extent extentOf(RemoteSegment segment, long start) {
-        var tier = log.getTier();
         long end = segment.getEndOffset();
         Parts parts =
                 () -> {
                     var found = new ArrayList<Part>();
-                    naming(
-                            start,
-                            end,
-                            () -> {
-                                for (var chunk : segments.index(tier, segment).getChunksList()) {
-                                    found.add(partOf(segment, chunk, start));
-                                }
-                            });
+                    for (var chunk : indexOf(segment).getChunksList()) {
+                        found.add(partOf(segment, chunk, start));
+                    }
                     return found;
                 };
         return new Extent(
-                start, end, segment.getRecordsBytes(), segment.getMaxTimestampMs(), parts);
+                start, end, segment.getRecordsBytes(), segment.getMaxTimestampMs(), parts, segment);
     }
 
     private Part partOf(RemoteSegment segment, Chunk chunk, long start) {
@@ -232,18 +282,23 @@ final class LogObjects {
         void run() throws IOException;
     }
 
-    /// Adds the option that leaves out an object to the message about its damage.
     private void naming(long start, long end, Read read) throws IOException {
         try {
             read.run();
         } catch (IOException e) {
-            if (!BackupException.isPermanent(e)) {
-                throw e;
-            }
-            throw new BackupException(
-                    "%s Add %s to restore the other records."
-                            .formatted(BackupException.describe(e), named(start, end).asOption()));
+            throw withRemedy(e, start, end);
         }
+    }
+
+    /// Adds the option that leaves out an object to the message about its damage.
+    private IOException withRemedy(IOException failure, long start, long end) {
+        return BackupException.isPermanent(failure)
+                ? new BackupException(
+                        "%s Add %s to restore the other records."
+                                .formatted(
+                                        BackupException.describe(failure),
+                                        named(start, end).asOption()))
+                : failure;
     }
 
     private SkippedRange named(long start, long end) {

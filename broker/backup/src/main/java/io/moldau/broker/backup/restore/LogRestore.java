@@ -3,6 +3,7 @@ package io.moldau.broker.backup.restore;
 import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.tiering.format.ChunkBuffers;
+import io.moldau.broker.tiering.format.LostAborts;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogTiering;
@@ -59,6 +60,7 @@ final class LogRestore {
     private final Deque<OffsetRange> skipped;
     private final Set<Long> abortedOffsets;
     private @Nullable Deque<LogObjects.Extent> extents;
+    private LostAborts lostAborts = LostAborts.NONE; // Those of the current parts.
     private boolean hasStarted;
     private boolean hasReachedTime;
 
@@ -87,7 +89,7 @@ final class LogRestore {
         var bytes = buffers.acquire(part.sizeBytes());
         try {
             part.download().into(bytes);
-            appendWithAborts(log, wanted(bytes, log));
+            appendWithAborts(log, lostAborts.omitFrom(wanted(bytes, log)));
         } finally {
             buffers.release(bytes);
         }
@@ -101,6 +103,9 @@ final class LogRestore {
         }
         while (parts.isEmpty() && !extents.isEmpty() && !hasReachedTime) {
             skipUpTo(log, extents.getFirst().startOffset());
+            if (options.downloadsTier()) {
+                lostAborts = objects.lostAbortsOf(extents.getFirst(), extents);
+            }
             parts.addAll(extents.getFirst().parts().read());
             extents.removeFirst();
         }

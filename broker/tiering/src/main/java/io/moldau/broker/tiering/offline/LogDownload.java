@@ -1,6 +1,7 @@
 package io.moldau.broker.tiering.offline;
 
 import io.moldau.broker.objectstore.ObjectStore;
+import io.moldau.broker.tiering.format.LostAborts;
 import io.moldau.broker.tiering.format.ObjectDamage;
 import io.moldau.broker.tiering.format.SegmentHistory;
 import io.moldau.broker.tiering.format.SegmentReader;
@@ -9,6 +10,7 @@ import io.moldau.log.layout.CheckpointFile;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.log.segment.SegmentNames;
 import io.moldau.log.segment.TransactionIndex;
+import io.moldau.proto.tiering.AbortedRange;
 import io.moldau.proto.tiering.Chunk;
 import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.SegmentIndex;
@@ -18,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
 import java.util.function.LongConsumer;
@@ -74,13 +77,15 @@ public final class LogDownload {
             LongConsumer progress)
             throws IOException {
         var download = new LogDownload(stored.reader(store), log, directory, progress, false);
+        var segments = new ArrayList<RemoteSegment>();
         download.reader.visit(
                 log,
                 _ -> true,
                 segment -> {
-                    download.write(segment, segment.getEndOffset() == log.getEndOffset());
+                    segments.add(segment);
                     return false;
                 });
+        download.write(segments);
         if (log.hasNewest()) {
             download.writeEpochs(log.getNewest());
         }
@@ -96,9 +101,7 @@ public final class LogDownload {
         var readable = ReadableSegments.find(reader, stored.id());
         var download = new LogDownload(reader, readable.log(), directory, progress, true);
         var segments = readable.segments();
-        for (var segment : segments) {
-            download.write(segment, segment.equals(segments.getLast()));
-        }
+        download.write(segments);
         if (!segments.isEmpty()) {
             download.writeEpochs(segments.getLast());
         }
@@ -113,8 +116,26 @@ public final class LogDownload {
                 missing.upTo(log.getEndOffset()));
     }
 
-    private void write(RemoteSegment segment, boolean isLast) throws IOException {
+    private void write(List<RemoteSegment> segments) throws IOException {
+        for (int i = 0; i < segments.size(); i++) {
+            write(segments.get(i), segments.subList(i + 1, segments.size()));
+        }
+    }
+
+    /// A transaction whose marker follows all segments stays open, and no commit covers it.
+    private boolean isEndedBy(List<RemoteSegment> later, AbortedRange aborted) throws IOException {
+        for (var segment : later) {
+            if (aborted.getLastOffset() < segment.getEndOffset()) {
+                return LostAborts.hasMarker(reader.index(log, segment), aborted);
+            }
+        }
+        return later.isEmpty()
+                || reader.index(log, later.getLast()).getAbortedList().contains(aborted);
+    }
+
+    private void write(RemoteSegment segment, List<RemoteSegment> later) throws IOException {
         var index = reader.index(log, segment);
+        var lostAborts = LostAborts.of(segment, index, aborted -> isEndedBy(later, aborted));
         var chunks = index.getChunksList().listIterator();
         var batches = readNext(segment, index, chunks);
         if (batches == null) {
@@ -123,7 +144,7 @@ public final class LogDownload {
         long baseOffset = batches.getLong(batches.position());
         try (var file = create(SegmentNames.of(baseOffset, SegmentNames.LOG))) {
             for (; batches != null; batches = readNext(segment, index, chunks)) {
-                writeRecords(file, batches);
+                writeRecords(file, lostAborts.omitFrom(batches));
             }
             file.force(true);
         }
@@ -132,7 +153,7 @@ public final class LogDownload {
                 index.getAbortedList().stream()
                         .filter(range ->
                                 range.getLastOffset() >= baseOffset
-                                        && (isLast
+                                        && (later.isEmpty()
                                                 || range.getLastOffset() < segment.getEndOffset()))
                         .map(range ->
                                 new AbortedTransaction(
