@@ -165,7 +165,7 @@ final class SettingsDocument {
     }
 
     /// Returns false for a broker setting that is in the row of a topic setting or a group setting.
-    static boolean hasOwnRow(Setting setting) {
+    private static boolean hasOwnRow(Setting setting) {
         return !isOnlyTopicDefault(setting) && boundOf(setting).isEmpty();
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.config.definition.ObjectStoreSettings;
+import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.testing.Checkout;
@@ -40,10 +41,22 @@ class SettingsDocumentTest {
                     var name = "`" + setting.name() + "`";
                     assertThat(rows)
                             .anyMatch(row ->
-                                    SettingsDocument.hasOwnRow(setting)
-                                            ? row.startsWith("| " + name + " |")
-                                            : row.contains(name));
+                                    row.startsWith("| " + name + " |")
+                                            || row.contains("| " + name + ", `")
+                                            || (lastCell(row).contains(name)
+                                                    && isTopicRow(row, setting)));
                 });
+    }
+
+    private static String lastCell(String row) {
+        return row.substring(row.lastIndexOf(" | "));
+    }
+
+    /// Returns true if the row is that of a topic setting with the same default.
+    private static boolean isTopicRow(String row, Setting broker) {
+        return SettingTable.topic().stream()
+                .filter(topic -> row.startsWith("| `" + topic.name() + "` |"))
+                .anyMatch(topic -> topic.setting().defaultValue().equals(broker.defaultValue()));
     }
 
     @Test
