@@ -60,6 +60,7 @@ class Librdkafka:
         self.producer_settings = dict(common, **{
             "acks": "all", "enable.idempotence": True, "linger.ms": 0,
             "message.timeout.ms": DELIVERY_TIMEOUT_MS})
+        # The ACLs of a secure run allow only groups with this prefix.
         self.consumer_settings = dict(common, **{
             "group.id": "chaos-" + name, "enable.auto.commit": False, "auto.offset.reset": "earliest",
             "check.crcs": True, "isolation.level": "read_committed"})

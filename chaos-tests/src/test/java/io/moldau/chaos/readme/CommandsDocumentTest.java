@@ -48,7 +48,7 @@ class CommandsDocumentTest {
     private static final int SHARED_OPTIONS_MIN = 3;
 
     /// The rows that have been printed, by command.
-    private final Map<String, List<List<String>>> tables = new LinkedHashMap<>();
+    private final Map<String, List<List<String>>> printedRows = new LinkedHashMap<>();
 
     private final CommandSpec root =
             Main.withAllCommands(
@@ -160,7 +160,7 @@ class CommandsDocumentTest {
     /// sentences that link to those lists.
     private String referToEarlierOptions(CommandSpec command, List<ArgSpec> own) {
         var text = new StringBuilder();
-        tables.forEach((earlier, rows) -> {
+        printedRows.forEach((earlier, rows) -> {
             var equal =
                     own.stream()
                             .filter(argument -> argument.isOption() && rows.contains(row(argument)))
@@ -176,7 +176,8 @@ class CommandsDocumentTest {
                                 .formatted(names, code(earlier), earlier.replace(' ', '-')));
             }
         });
-        tables.put(command.qualifiedName(), own.stream().map(CommandsDocumentTest::row).toList());
+        printedRows.put(
+                command.qualifiedName(), own.stream().map(CommandsDocumentTest::row).toList());
         return text.toString();
     }
 
