@@ -1,12 +1,12 @@
 package io.moldau.log;
 
-import io.moldau.env.AtomicFile;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.Invariant;
 import io.moldau.log.layout.PartitionMetadata;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.TimeIndexCoverage;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -124,7 +124,7 @@ public final class FlushState {
             return;
         }
         try {
-            AtomicFile.force(context.disk(), directory.resolve(PartitionMetadata.FILE));
+            syncUnlessAbandoned(directory.resolve(PartitionMetadata.FILE));
             context.disk().syncDirectory(directory);
             context.syncRoot().run();
             topicIdSynced = true;
@@ -133,6 +133,18 @@ public final class FlushState {
             if (!abandoned && !(e.getCause() instanceof NoSuchFileException)) {
                 throw e;
             }
+        }
+    }
+
+    /// The path of an abandoned log may lead to the file of a later log, and the operating system
+    /// may report that file's write error to only one fsync.
+    private void syncUnlessAbandoned(Path file) {
+        try (var channel = context.disk().open(file)) {
+            if (!abandoned) {
+                channel.force(true);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot flush " + file, e);
         }
     }
 
@@ -253,11 +265,10 @@ public final class FlushState {
                 files.forEach(file -> syncFile(file, isGradual));
                 if (!state.topicIdSynced) {
                     // Otherwise a crash could leave records without a topic id.
-                    AtomicFile.force(
-                            state.context.disk(), state.directory.resolve(PartitionMetadata.FILE));
+                    state.syncUnlessAbandoned(state.directory.resolve(PartitionMetadata.FILE));
                 }
                 if (epochsFile != null) {
-                    AtomicFile.force(state.context.disk(), epochsFile);
+                    state.syncUnlessAbandoned(epochsFile);
                 }
                 if (needsDirectorySync || epochsFile != null) {
                     state.context.disk().syncDirectory(state.directory);

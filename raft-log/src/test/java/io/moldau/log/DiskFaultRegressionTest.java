@@ -133,14 +133,20 @@ class DiskFaultRegressionTest {
         }
     }
 
-    /// Simulation seed 3000617: the disk went offline while the flush was queued.
+    /// Simulation seed 3000617: the disk went offline during the flush.
     @Test
     void rewritesDataAfterFailedSyncOfAbandonedLog() {
         assertRecordsSurviveFailedSync((fixture, disk) -> {
             var flush = fixture.log.beginFlush();
-            fixture.directory().abandonLog(fixture.log);
-            disk.failSyncs(1);
+            disk.failSyncs(1, ".log");
+            disk.ignoring((_, _) -> { // Runs when the fsync begins.
+                disk.ignoring((_, _) -> false);
+                fixture.directory().abandonLog(fixture.log);
+                return false;
+            });
             flush.sync();
+            assertThat(disk.exists(fixture.partitionDirectory().resolve(SyncFailure.FILE)))
+                    .isTrue();
         });
     }
 

@@ -12,8 +12,11 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests fsync failures, and the flushes that a log requests by itself.
 class LogDurabilityTest {
@@ -179,6 +182,29 @@ class LogDurabilityTest {
             // then
             assertThat(fixture.values(0)).as("seed %s", seed).isEqualTo(values);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".log", "partition.metadata", "leader-epoch-checkpoint"})
+    void aLateFlushOfADeletedLogDoesNotHideTheSyncFailureOfItsSuccessor(String file) {
+        // given
+        var sim = new SimDisk(1);
+        var fixture = new LogFixture(ROOT, sim, LogConfig.defaults());
+        fixture.append(1, 2);
+        var late = fixture.log.beginFlush();
+        fixture.directory().deleteLog(fixture.log);
+        fixture.log =
+                fixture.directory()
+                        .openLog(LogFixture.ORDERS, new Uuid(7, 12), LogConfig.defaults());
+        fixture.append(1, 2);
+        var current = fixture.log.beginFlush();
+        sim.failSyncs(1, file);
+
+        // when
+        late.sync();
+
+        // then
+        assertThatThrownBy(current::sync).hasMessageContainingAll("cannot flush", file);
     }
 
     @Test

@@ -255,11 +255,12 @@ public final class SimDisk implements Disk {
 
     void force(Path path, SimFile file) throws IOException {
         checkPower();
+        boolean isIgnored = isIgnored(DiskOperation.FORCE, path);
         if (syncsToFail > 0 && path.toString().endsWith(failingSyncSuffix)) {
             syncsToFail--;
             file.failSync(random);
         }
-        if (!isIgnored(DiskOperation.FORCE, path)) {
+        if (!isIgnored) {
             file.force();
         }
     }

@@ -5,6 +5,7 @@ import io.moldau.env.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -35,6 +36,7 @@ public final class PooledFile implements ByteSource {
     private final String extension;
     private volatile String stateSuffix;
     private volatile boolean deleted;
+    private volatile boolean abandoned;
     private volatile int progress; // The sync state of the latest write.
     private volatile int generation;
     private volatile int descriptors;
@@ -106,6 +108,11 @@ public final class PooledFile implements ByteSource {
     synchronized OpenFile open(int forGeneration) {
         var opened = new OpenFile(this, path(), disk.open(path()), forGeneration);
         DESCRIPTORS.incrementAndGet(this);
+        if (abandoned) { // Checked last, because the path can be reused during the call.
+            opened.release();
+            throw new UncheckedIOException(
+                    new NoSuchFileException(path().toString(), null, "its log was closed"));
+        }
         return opened;
     }
 
@@ -120,7 +127,7 @@ public final class PooledFile implements ByteSource {
         return descriptors > 0;
     }
 
-    /// Returns true once the file is scheduled for deletion. It must not be opened again.
+    /// Returns true once the file is scheduled for deletion, or [abandoned][#abandon].
     public boolean isDeleted() {
         return deleted;
     }
@@ -286,9 +293,11 @@ public final class PooledFile implements ByteSource {
         pool.evict(this);
     }
 
-    /// Marks the file as deleted without renaming it, because its whole directory is being deleted.
+    /// Marks the file as deleted without renaming it. It cannot be opened again, because another
+    /// log may take its path: a late reader would get that log's bytes, and a late fsync its error.
     public void abandon() {
         holds.forEach(FileHold::beforeRemoval);
+        abandoned = true;
         deleted = true;
         pool.evict(this);
     }
