@@ -29,7 +29,7 @@ final class CleanBuild {
 
     private CleanBuild() {}
 
-    /// Changes to pages are allowed, because the command itself writes some.
+    /// Changes to pages and results are allowed, because the command itself writes some.
     ///
     /// @throws RejectedException if it would not
     static void require(Path checkout, Path executable, Map<String, String> environment)
@@ -45,6 +45,7 @@ final class CleanBuild {
                                 git(checkout, "diff", "--name-only", commit, "--"),
                                 git(checkout, "ls-files", "--others", "--exclude-standard"))
                         .filter(file -> !file.startsWith("docs/") && !file.endsWith(".md"))
+                        .filter(file -> !file.startsWith("benchmarks/results/"))
                         .limit(5)
                         .toList();
         if (!changed.isEmpty()) {

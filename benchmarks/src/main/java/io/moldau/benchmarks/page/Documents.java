@@ -49,7 +49,7 @@ final class Documents {
 
     private static String describe(Setup setup) {
         return """
-        %sMoldau %s (commit %s) and Apache Kafka %s ran on one Linux machine with %s cores, %s GiB and Java %s.
+        %sIn each section, Moldau %s (commit %s) and Apache Kafka %s ran on one Linux machine with %s cores, %s GiB and Java %s.
         A cell shows one run, or the median and the range of several. A ratio is Moldau's figure divided by Kafka's. The last column names
         a system that was not in a [steady state](../internals/benchmark-methods.md#steady-state), with the JIT compilers' share of its CPU time; a high one for Kafka
         overstates Moldau's lead.

@@ -89,6 +89,16 @@ class CleanBuildTest {
     }
 
     @Test
+    void storedResultsAreAccepted() throws Exception {
+        var results = Files.createDirectories(checkout.resolve("benchmarks/results"));
+        Files.writeString(results.resolve("tls.json"), "{}");
+        commitAll();
+        Files.writeString(results.resolve("startup.json"), "{}");
+
+        assertThatCode(this::check).doesNotThrowAnyException();
+    }
+
+    @Test
     void changedAndUntrackedSourcesAreRejected() throws Exception {
         Files.writeString(checkout.resolve("Broker.java"), "2");
         Files.writeString(checkout.resolve("New.java"), "1");
