@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
@@ -81,11 +84,11 @@ class ReassignmentIT {
                     var group = new CommittingGroup(bootstrap, "readers", BUSY)) {
                 producers.start(2);
                 awaitProgress(producers, group);
-                var executed =
-                        runReassignTool(bootstrap, plan, "--execute", "--throttle", "" + THROTTLE);
-                assertThat(executed).contains("Successfully started partition reassignments");
+                var executed = startReassignment(view, bootstrap, plan);
                 producers.burst(40_000);
                 var rates = measureRatesUntilReassigned(view);
+                assertThat(executed.join())
+                        .contains("Successfully started partition reassignments");
                 var verified = verifyUntilThrottlesAreCleared(bootstrap, plan);
                 awaitProgress(producers, group);
 
@@ -129,6 +132,27 @@ class ReassignmentIT {
     private static String move(String topic, int partition) {
         return "{\"topic\":\"%s\",\"partition\":%s,\"replicas\":[%s,%s]}"
                 .formatted(topic, partition, 4 + partition % 2, 5 - partition % 2);
+    }
+
+    /// Does not wait for the tool, whose JVM can take as long to exit as the reassignment takes.
+    private static CompletableFuture<String> startReassignment(
+            ClusterView view, String bootstrap, Path plan) {
+        var output =
+                CompletableFuture.supplyAsync(
+                        () ->
+                                runReassignTool(
+                                        bootstrap, plan, "--execute", "--throttle", "" + THROTTLE),
+                        Thread::startVirtualThread);
+        await("the start of the reassignment")
+                .atMost(REASSIGNMENT_TIMEOUT)
+                .until(() ->
+                        output.isDone()
+                                || reassigning(view).contains(new TopicPartition(LARGE, 0)));
+        return output;
+    }
+
+    private static Set<TopicPartition> reassigning(ClusterView view) {
+        return TestClients.get(view.admin().listPartitionReassignments().reassignments()).keySet();
     }
 
     /// The tool keeps the throttles while any reassignment runs, and the balancer begins its own 30
@@ -193,9 +217,7 @@ class ReassignmentIT {
                                     lastSamples.put(node, sample);
                                 }
                             });
-                    return TestClients.get(
-                                    view.admin().listPartitionReassignments().reassignments())
-                            .isEmpty();
+                    return reassigning(view).isEmpty();
                 });
         return TARGETS.stream()
                 .collect(
