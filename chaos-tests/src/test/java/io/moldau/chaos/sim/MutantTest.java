@@ -21,7 +21,7 @@ class MutantTest {
     private static final int SEED_BUDGET = Integer.getInteger("moldau.mutant.seeds", 2000);
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = Mode.EXCLUDE, names = "IGNORES_NODE_EPOCHS") // In NamedScenarioTest.
     void detectsReplicationMutant(ReplicationMutant mutant) {
         assertDetected(mutant, _ -> true);
     }

@@ -68,6 +68,16 @@ class NamedScenarioTest {
         assertThat(failure).get().asString().contains("acknowledged record missing", "is elected");
     }
 
+    @Test
+    @Tag(Tier.FULL)
+    void detectsALeaderThatIgnoresARestartOfItsFollower() {
+        var mutant = ReplicationMutant.IGNORES_NODE_EPOCHS;
+
+        var failure = firstFailure(NamedScenario.POWER_LOSSES_WITH_PARTITIONS, mutant);
+
+        assertThat(failure).get().asString().contains("is eligible to lead");
+    }
+
     private static Optional<String> firstFailure(NamedScenario named, MutationHooks mutant) {
         return named.runs()
                 .limit(RUNS_MAX)

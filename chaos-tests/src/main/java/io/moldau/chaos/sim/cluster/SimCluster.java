@@ -71,7 +71,7 @@ public final class SimCluster {
         context = new SimContext(scenario, hooks, tracing);
         layout = new SimLogLayout(scenario);
         network = new SimNetwork(scenario, context.faultCounts());
-        streams = new SimStreams(context.scheduler(), network);
+        streams = new SimStreams(context, network);
         bootstrapCommands = bootstrapCommands(scenario, hooks.featureLevel());
         var initialImage = ClusterImage.empty();
         for (var command : bootstrapCommands) {

@@ -60,6 +60,15 @@ public final class SimStream implements StreamConnection<FollowerFrame> {
         return endedAtSource && endedAtTarget;
     }
 
+    /// Returns true if the leader's process still has this stream, although the follower's node has
+    /// started another process.
+    boolean isOpenAfterSourceRestart() {
+        return leader != null
+                && !endedAtTarget
+                && target.incarnation() == targetIncarnation
+                && source.incarnation() != sourceIncarnation;
+    }
+
     void start(Hello hello) {
         boolean isReachable =
                 target.isAlive()

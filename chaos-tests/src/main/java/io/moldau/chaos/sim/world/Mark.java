@@ -62,6 +62,8 @@ public enum Mark {
     DELETION_ON_FAILED_LOG,
     /// An only replica applies retention before its node has registered.
     RETENTION_BEFORE_REGISTRATION,
+    /// A restarted follower connects while its leader still has the stream of its earlier process.
+    FOLLOWER_RESTARTS_UNNOTICED,
 
     /// The last disk that has the metadata is spared from a disk loss.
     LAST_METADATA_DISK_IS_SPARED,
