@@ -27,7 +27,7 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
 
     /// Runs [#offsets()] while Kafka, too, syncs a commit before it responds.
     void syncedOffsets(BrokerType system) throws Exception {
-        if (system == BrokerType.MOLDAU) {
+        if (system.isMoldau()) {
             offsets();
             return;
         }

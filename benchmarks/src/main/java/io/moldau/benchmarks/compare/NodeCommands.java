@@ -66,7 +66,7 @@ final class NodeCommands {
 
     /// Returns the command that prepares an empty data directory; empty if none is needed.
     List<String> format(int id) throws IOException {
-        if (type == BrokerType.MOLDAU) {
+        if (type.isMoldau()) {
             return List.of();
         }
         if (isBrokerOnly(id)) {
@@ -98,7 +98,7 @@ final class NodeCommands {
     List<String> start(int id) throws IOException {
         return switch (type) {
             case KAFKA -> kafkaJava(KAFKA_JVM_OPTIONS, "kafka.Kafka", writeProperties(id));
-            case MOLDAU -> moldau("start", id);
+            case MOLDAU, BASELINE -> moldau("start", id);
         };
     }
 
@@ -110,7 +110,7 @@ final class NodeCommands {
 
     private List<String> moldau(String command, int id) throws IOException {
         return List.of(
-                options.moldau.toAbsolutePath().toString(),
+                options.executableOf(type).toAbsolutePath().toString(),
                 command,
                 "--config",
                 writeProperties(id));
@@ -190,7 +190,7 @@ final class NodeCommands {
                     settings.put("log.cleaner.dedupe.buffer.size", 16 << 20);
                 }
             }
-            case MOLDAU -> {
+            case MOLDAU, BASELINE -> {
                 settings.put("listeners", clientListener);
                 settings.put("admin.listen", processes.adminUri(id).getAuthority());
                 settings.put("cluster.listen", quorumAddress(id));

@@ -178,6 +178,13 @@ final class Options {
     Path moldau = inCheckout("deploy/target/moldau");
 
     @Option(
+            names = "--baseline",
+            paramLabel = "FILE",
+            showDefaultValue = CommandLine.Help.Visibility.NEVER,
+            description = "Another Moldau executable, which is measured instead of Kafka.")
+    Optional<Path> baseline = Optional.empty();
+
+    @Option(
             names = "--kafka-libs",
             paramLabel = "DIR",
             description = "The directory with the jars of the Kafka broker.")
@@ -204,6 +211,10 @@ final class Options {
 
     private static Path inCheckout(String path) {
         return Path.of(System.getProperty("compare.checkout", "."), path);
+    }
+
+    Path executableOf(BrokerType system) {
+        return system == BrokerType.BASELINE ? baseline.orElseThrow() : moldau;
     }
 
     int measuredRounds() {
@@ -251,6 +262,12 @@ final class Options {
                     "a growing cluster excludes --workloads and --steady");
             nodes = GrowthOptions.INITIAL_NODES;
         }
+        if (baseline.isPresent()) {
+            systems.replaceAll(system -> system.isMoldau() ? system : BrokerType.BASELINE);
+        }
+        require(
+                systems.contains(BrokerType.BASELINE) == baseline.isPresent(),
+                "--baseline and the system baseline in --systems need each other");
         require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3");
         require(tls || !tlsReplication, "--tls-replication needs --tls");
         requireRange("--warmup", warmupSeconds, 0, 3600);
@@ -302,6 +319,10 @@ final class Options {
                             + moldau
                             + "; run benchmarks/compare --build, or set --moldau");
         }
+        baseline.ifPresent(file ->
+                require(
+                        Files.isRegularFile(file) && Files.isExecutable(file),
+                        "no Moldau executable at " + file + "; correct --baseline"));
         if (systems.contains(BrokerType.KAFKA)) {
             require(
                     !kafkaJar().isEmpty(),
@@ -342,6 +363,7 @@ final class Options {
         parameters.put("java", Runtime.version().toString());
         parameters.put("cores", Runtime.getRuntime().availableProcessors());
         parameters.put("commit", Commit.of(moldau));
+        baseline.ifPresent(file -> parameters.put("baselineCommit", Commit.of(file)));
         parameters.put("rounds", measuredRounds());
         parameters.put("steady", steady);
         parameters.put("warmupLimitSeconds", warmupLimitSeconds);

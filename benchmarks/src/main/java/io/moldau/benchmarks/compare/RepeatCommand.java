@@ -6,7 +6,7 @@ import picocli.CommandLine.ParseResult;
 /// The command line that repeats one workload of a run, without local paths and secrets.
 final class RepeatCommand {
     private static final List<String> OMITTED =
-            List.of("--workloads", "--format", "--dir", "--moldau", "--kafka-libs");
+            List.of("--workloads", "--format", "--dir", "--moldau", "--baseline", "--kafka-libs");
     private static final String SECRET = "(?is)^([^=]*(password|secret|jaas|key|token)[^=]*)=.*";
 
     private RepeatCommand() {}

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 
 /// Renders results as a table of medians, or as JSON with every run.
 final class Report {
-    private static final String ROW = "%-24s %-36s %12s %12s %13s\n";
+    private static final String ROW = "%-24s %-36s %12s %12s %15s\n";
 
     private Report() {}
 
@@ -23,15 +23,17 @@ final class Report {
                     .computeIfAbsent(result.workload(), _ -> new LinkedHashSet<>())
                     .addAll(result.metrics().keySet());
         }
+        var reference = BrokerType.referenceOf(results);
+        var name = reference.name();
         var table =
                 new StringBuilder(
-                        ROW.formatted("WORKLOAD", "METRIC", "KAFKA", "MOLDAU", "MOLDAU/KAFKA"));
+                        ROW.formatted("WORKLOAD", "METRIC", name, "MOLDAU", "MOLDAU/" + name));
         metricsByWorkload.forEach((workload, metrics) -> {
             for (var metric : metrics) {
-                double kafka = median(results, BrokerType.KAFKA, workload, metric);
+                double other = median(results, reference, workload, metric);
                 double moldau = median(results, BrokerType.MOLDAU, workload, metric);
-                var ratio = number(moldau / kafka);
-                table.append(ROW.formatted(workload, metric, number(kafka), number(moldau), ratio));
+                var ratio = number(moldau / other);
+                table.append(ROW.formatted(workload, metric, number(other), number(moldau), ratio));
             }
         });
         return table + failures(results);

@@ -120,7 +120,7 @@ final class ScaleOutWorkload {
 
     private void throttle() throws Exception {
         var changes = new HashMap<ConfigResource, Collection<AlterConfigOp>>();
-        if (cluster.type() == BrokerType.MOLDAU) {
+        if (cluster.type().isMoldau()) {
             changes.put(
                     new ConfigResource(ConfigResource.Type.BROKER, ""),
                     set("balancer.throttle.bytes.per.second", Long.toString(THROTTLE)));

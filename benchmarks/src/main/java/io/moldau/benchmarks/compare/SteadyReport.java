@@ -22,10 +22,9 @@ final class SteadyReport {
         text.append(
                 String.format(
                         Locale.ROOT,
-                        "Commit %s, Kafka %s, Java %s, %s cores. Each cell shows the median and the range of the rounds.\n",
+                        "Commit %s, %s, Java %s, %s cores. Each cell shows the median and the range of the rounds.\n",
                         parameters.get("commit"),
-                        String.valueOf(parameters.get("kafkaJar"))
-                                .replaceAll("^kafka_[0-9.]+-|[.]jar$", ""),
+                        referenceVersion(parameters),
                         parameters.get("java"),
                         parameters.get("cores")));
         if (!comparison.warmups().isEmpty()) {
@@ -38,23 +37,33 @@ final class SteadyReport {
         return text + Report.failures(comparison.results());
     }
 
+    private static String referenceVersion(Map<String, Object> parameters) {
+        return parameters.containsKey("baselineCommit")
+                ? "baseline " + parameters.get("baselineCommit")
+                : "Kafka "
+                        + String.valueOf(parameters.get("kafkaJar"))
+                                .replaceAll("^kafka_[0-9.]+-|[.]jar$", "");
+    }
+
     private static List<List<String>> rows(Comparison comparison) {
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("Phase", "Metric", "Kafka", "Moldau", "Ratio"));
+        var reference = BrokerType.referenceOf(comparison.results());
+        var name = reference == BrokerType.KAFKA ? "Kafka" : "Baseline";
+        rows.add(List.of("Phase", "Metric", name, "Moldau", "Ratio"));
         rows.add(Collections.nCopies(rows.getFirst().size(), "---"));
         var phases = comparison.phases();
         for (var phase : phases) {
             for (var metric : phase.metrics()) {
                 if (phase.equals(phases.getFirst()) || metric.matches(FIRST_MINUTE_METRICS)) {
-                    var kafka = phase.spread(BrokerType.KAFKA, metric);
+                    var other = phase.spread(reference, metric);
                     var moldau = phase.spread(BrokerType.MOLDAU, metric);
                     rows.add(
                             List.of(
                                     phase.label(),
                                     "`" + metric + "`",
-                                    kafka.format(),
+                                    other.format(),
                                     moldau.format(),
-                                    Report.number(moldau.median() / kafka.median())));
+                                    Report.number(moldau.median() / other.median())));
                 }
             }
         }

@@ -85,6 +85,8 @@ final class TieredOptions {
         Options.requireRange("--duration", durationSeconds, 1, 3600);
         Options.requireRange("--hang", hangSeconds, 1, 3600);
         Options.requireRange("--replay-mb-per-s", replayMegabytesPerSecond, 1, 100_000);
+        Options.require(
+                !systems.contains(BrokerType.BASELINE), "--systems may name only kafka and moldau");
     }
 
     /// Returns the options of a cluster that applies retention and starts uploads within a second.

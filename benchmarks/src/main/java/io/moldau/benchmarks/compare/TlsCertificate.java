@@ -35,7 +35,7 @@ record TlsCertificate(Path pem, Path key, Path certificate) {
         var file = certificate.toString();
         return switch (system) {
             case KAFKA -> Map.of("ssl.truststore.type", "PEM", "ssl.truststore.location", file);
-            case MOLDAU ->
+            case MOLDAU, BASELINE ->
                     Map.of(
                             "cluster.tls.certificate",
                             file,

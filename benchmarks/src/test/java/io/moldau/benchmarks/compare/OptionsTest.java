@@ -34,6 +34,21 @@ class OptionsTest {
     }
 
     @Test
+    void aBaselineTakesThePlaceOfKafka() {
+        var options = parse("--baseline=old", "--moldau=new");
+
+        assertThat(options.systems).containsExactly(BrokerType.BASELINE, BrokerType.MOLDAU);
+        assertThat(options.systems)
+                .map(options::executableOf)
+                .containsExactly(Path.of("old"), Path.of("new"));
+        assertThat(parse("--baseline=old", "--systems=moldau,baseline").systems)
+                .containsExactly(BrokerType.MOLDAU, BrokerType.BASELINE);
+        assertThatThrownBy(() -> parse("--systems=baseline")).hasMessageContaining("--baseline");
+        assertThatThrownBy(() -> parse("--baseline=old", "--systems=moldau"))
+                .hasMessageContaining("--systems");
+    }
+
+    @Test
     void onlySteadyChangesTheWarmupAndTheRounds() {
         assertThat(parse("--warmup=175").loadBeforeRoundSeconds()).isEqualTo(175);
         assertThat(parse().measuredRounds()).isEqualTo(1);
@@ -82,6 +97,8 @@ class OptionsTest {
     void missingFilesAreReportedWithARemedy(@TempDir Path empty) {
         assertThatThrownBy(parse("--systems=moldau", "--moldau=" + empty)::requireFiles)
                 .hasMessageContainingAll("no Moldau executable", "--build");
+        assertThatThrownBy(parse("--systems=baseline", "--baseline=" + empty)::requireFiles)
+                .hasMessageContainingAll("no Moldau executable", "--baseline");
         assertThatThrownBy(parse("--systems=kafka", "--kafka-libs=" + empty)::requireFiles)
                 .hasMessageContainingAll("no Kafka broker jar", "--build");
     }

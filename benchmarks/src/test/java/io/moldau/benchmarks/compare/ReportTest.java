@@ -29,6 +29,25 @@ class ReportTest {
     }
 
     @Test
+    void tablesCompareWithABaseline() {
+        var results = List.of(produce(BrokerType.BASELINE, 4000), produce(BrokerType.MOLDAU, 3000));
+        var steady =
+                SteadyReport.render(
+                        new Comparison(Workload.PRODUCE, List.of(), results),
+                        "compare",
+                        Map.of("commit", "b", "baselineCommit", "a"));
+
+        assertThat(Report.table(results))
+                .isEqualToNormalizingWhitespace(
+                        "WORKLOAD METRIC BASELINE MOLDAU MOLDAU/BASELINE produce records_per_s 4,000 3,000 0.750");
+        assertThat(steady.replaceAll(" +", " "))
+                .contains(
+                        "Commit b, baseline a,",
+                        "| Baseline | Moldau |",
+                        "| 4,000 | 3,000 | 0.750 |");
+    }
+
+    @Test
     void failedRunShowsItsErrorInsteadOfAValue() {
         var results =
                 List.of(
