@@ -22,8 +22,7 @@ final class SampleAnalysis {
     /// each class are a series of their own.
     private static final long OBJECTS_TOLERANCE = 1_000;
 
-    /// Ratis has one object of this class for each entry of the quorum's log. A log that is never
-    /// purged shows in the size of the heap and of the quorum's directory.
+    /// Ratis has one object of this class for each entry of the quorum's log.
     static final String LOG_ENTRY =
             "org.apache.ratis.server.raftlog.segmented.LogSegment$LogRecord";
 
@@ -78,8 +77,10 @@ final class SampleAnalysis {
             }
             for (var type :
                     new TreeSet<>(late.getLast().nodes().get(node - 1).objects().keySet())) {
-                var trend = trend(node, "objects of " + type, objectsOf(type), OBJECTS_TOLERANCE);
-                if (trend.grows() && growsApartFromTheLog(node, type)) {
+                boolean isEntry = type.equals(LOG_ENTRY);
+                long tolerance = OBJECTS_TOLERANCE + (isEntry ? largestPurge(node) : 0);
+                var trend = trend(node, "objects of " + type, objectsOf(type), tolerance);
+                if (trend.grows() && (isEntry || growsApartFromTheLog(node, type))) {
                     trends.add(trend);
                 }
             }
@@ -89,6 +90,19 @@ final class SampleAnalysis {
 
     private static ToLongFunction<Sample.Usage> objectsOf(String type) {
         return usage -> usage.objects().getOrDefault(type, ClassHistogram.OBJECTS_MIN);
+    }
+
+    /// Returns the most entries that the quorum's log lost between two samples. The entries that a
+    /// purge keeps vary by less.
+    private long largestPurge(int node) {
+        var entries = objectsOf(LOG_ENTRY);
+        long largest = 0;
+        for (int i = 1; i < samples.size(); i++) {
+            long before = entries.applyAsLong(samples.get(i - 1).nodes().get(node - 1));
+            long after = entries.applyAsLong(samples.get(i).nodes().get(node - 1));
+            largest = Math.max(largest, before - after);
+        }
+        return largest;
     }
 
     /// A purge of the quorum's log keeps up to a segment more than it must. The number of kept

@@ -102,6 +102,20 @@ class SampleAnalysisTest {
     }
 
     @Test
+    void entriesThatNoPurgeRemovesAreGrowth() {
+        for (var entries :
+                List.<LongUnaryOperator>of(
+                        time -> 5_000 + time, time -> entriesAt(time) + 20 * time)) {
+            logEntries = entries;
+
+            assertThat(report().problems())
+                    .singleElement()
+                    .asString()
+                    .startsWith("objects of " + SampleAnalysis.LOG_ENTRY + " grew on node 2");
+        }
+    }
+
+    @Test
     void aLeakIsFoundInAClassThatTheEntriesAlsoUse() {
         logEntries = SampleAnalysisTest::entriesAt;
         objects = time -> 2 * entriesAt(time) + 10 * time;
