@@ -7,15 +7,25 @@ import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.AgedRecords;
 import io.moldau.cli.CommandResult;
+import io.moldau.cli.admin.ProblemReader;
+import io.moldau.cli.endpoint.DiagnosticsCommand;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.DescribeTopicsResult;
+import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicCollection;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /// `moldau top` without a terminal.
 class TopCommandTest {
@@ -54,6 +64,64 @@ class TopCommandTest {
                                     .contains("majority")
                                     .containsPattern("\"topic\":\"away\"[^}]*\"partitions\":2")
                                     .containsPattern("\"topic\":\"split\"[^}]*\"partitions\":2"));
+        }
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void keepsThePartitionCountsWhileTopicsCannotBeDescribed() throws Exception {
+        try (var nodes = TestNodes.withApi(directory, 3, Map.of())) {
+            nodes.clients().createTopic(new NewTopic("away", Map.of(0, List.of(2), 1, List.of(3))));
+            await().until(() -> nodes.node(1).image().topic("away") != null);
+            nodes.kill(2);
+            nodes.kill(3);
+            var address = InProcessNodes.address(nodes.node(1));
+            var command = new Scraping();
+            new CommandLine(command)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .parseArgs("-b", address);
+
+            try (var admin = new FailingAdmin(address);
+                    var scraper = command.scraper(admin)) {
+                await().atMost(1, TimeUnit.MINUTES)
+                        .ignoreExceptions()
+                        .until(() -> scraper.scrape().partitionCounts().containsKey("away"));
+                admin.failsDescriptions = true;
+
+                assertThat(scraper.scrape().partitionCounts()).containsEntry("away", 2);
+            }
+        }
+    }
+
+    /// Creates a scraper as `top` does.
+    private static final class Scraping extends DiagnosticsCommand {
+        ClusterMetricsScraper scraper(Admin admin) {
+            var problems = new ProblemReader(admin, client().properties(Map.of()));
+            return new ClusterMetricsScraper(admin, diagnostics(admin), problems);
+        }
+
+        @Override
+        protected void run(Admin admin) {}
+    }
+
+    private static final class FailingAdmin extends ForwardingAdmin {
+        volatile boolean failsDescriptions;
+
+        FailingAdmin(String address) {
+            super(Map.of("bootstrap.servers", address));
+        }
+
+        @Override
+        public DescribeTopicsResult describeTopics(
+                TopicCollection topics, DescribeTopicsOptions options) {
+            return super.describeTopics(
+                    failsDescriptions ? TopicCollection.ofTopicNames(List.of("missing")) : topics,
+                    options);
+        }
+
+        @Override
+        public void close() {
+            close(Duration.ZERO);
         }
     }
 
