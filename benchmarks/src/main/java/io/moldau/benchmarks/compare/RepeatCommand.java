@@ -6,7 +6,7 @@ import picocli.CommandLine.ParseResult;
 /// The command line that repeats one workload of a run, without local paths and secrets.
 final class RepeatCommand {
     private static final List<String> OMITTED =
-            List.of("--workloads", "--format", "--dir", "--moldau", "--baseline", "--kafka-libs");
+            List.of("--workloads", "--format", "--dir", "--moldau", "--kafka-libs");
     private static final String SECRET = "(?is)^([^=]*(password|secret|jaas|key|token)[^=]*)=.*";
 
     private RepeatCommand() {}
@@ -19,6 +19,8 @@ final class RepeatCommand {
                 if (option.<Boolean>getValue()) {
                     command.append(' ').append(name);
                 }
+            } else if (name.equals("--baseline")) {
+                command.append(" --baseline FILE");
             } else if (!OMITTED.contains(name)) {
                 for (var value : option.originalStringValues()) {
                     command.append(' ')

@@ -15,12 +15,13 @@ class RepeatCommandTest {
                                 "--steady",
                                 "--rates=1,2",
                                 "--dir=/data",
+                                "--baseline=/data/moldau",
                                 "--workloads=produce,consume",
                                 "--client=client.id=a b",
                                 "--client=ssl.key.password=x");
 
         assertThat(RepeatCommand.of(arguments, Workload.CONSUME))
                 .isEqualTo(
-                        "benchmarks/compare --steady --rates 1,2 --client 'client.id=a b' --client ssl.key.password=HIDDEN --workloads consume");
+                        "benchmarks/compare --steady --rates 1,2 --baseline FILE --client 'client.id=a b' --client ssl.key.password=HIDDEN --workloads consume");
     }
 }
