@@ -267,7 +267,7 @@ final class Options {
         }
         require(
                 systems.contains(BrokerType.BASELINE) == baseline.isPresent(),
-                "--baseline and the system baseline in --systems need each other");
+                "--systems must include baseline if and only if --baseline is set");
         require(nodes == 1 || nodes == 3, "--nodes must be 1 or 3");
         require(tls || !tlsReplication, "--tls-replication needs --tls");
         requireRange("--warmup", warmupSeconds, 0, 3600);
@@ -313,16 +313,9 @@ final class Options {
     /// @throws IllegalArgumentException if a file that the selected systems need is missing
     void requireFiles() throws IOException {
         if (systems.contains(BrokerType.MOLDAU)) {
-            require(
-                    Files.isRegularFile(moldau) && Files.isExecutable(moldau),
-                    "no Moldau executable at "
-                            + moldau
-                            + "; run benchmarks/compare --build, or set --moldau");
+            requireExecutable(moldau, "run benchmarks/compare --build, or set --moldau");
         }
-        baseline.ifPresent(file ->
-                require(
-                        Files.isRegularFile(file) && Files.isExecutable(file),
-                        "no Moldau executable at " + file + "; correct --baseline"));
+        baseline.ifPresent(file -> requireExecutable(file, "correct --baseline"));
         if (systems.contains(BrokerType.KAFKA)) {
             require(
                     !kafkaJar().isEmpty(),
@@ -333,6 +326,12 @@ final class Options {
         require(
                 Files.exists(Path.of("/proc/self/status")),
                 "the comparison needs Linux, because it reads memory usage from /proc");
+    }
+
+    private static void requireExecutable(Path file, String remedy) {
+        require(
+                Files.isRegularFile(file) && Files.isExecutable(file),
+                "no Moldau executable at " + file + "; " + remedy);
     }
 
     /// Returns the name of Kafka's broker jar, which includes its version, or an empty string.

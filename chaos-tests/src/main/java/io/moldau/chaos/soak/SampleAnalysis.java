@@ -98,11 +98,15 @@ final class SampleAnalysis {
         var entries = objectsOf(LOG_ENTRY);
         long largest = 0;
         for (int i = 1; i < samples.size(); i++) {
-            long before = entries.applyAsLong(samples.get(i - 1).nodes().get(node - 1));
-            long after = entries.applyAsLong(samples.get(i).nodes().get(node - 1));
-            largest = Math.max(largest, before - after);
+            largest = Math.max(largest, -changeAt(i, node, entries));
         }
         return largest;
+    }
+
+    /// Returns the change of a node's value from the previous sample to the one with this index.
+    private long changeAt(int index, int node, ToLongFunction<Sample.Usage> value) {
+        return value.applyAsLong(samples.get(index).nodes().get(node - 1))
+                - value.applyAsLong(samples.get(index - 1).nodes().get(node - 1));
     }
 
     /// A purge of the quorum's log keeps up to a segment more than it must. The number of kept
@@ -115,10 +119,8 @@ final class SampleAnalysis {
         double products = 0;
         double squares = 0;
         for (int i = 1; i < samples.size(); i++) {
-            var before = samples.get(i - 1).nodes().get(node - 1);
-            var after = samples.get(i).nodes().get(node - 1);
-            double added = (double) (entries.applyAsLong(after) - entries.applyAsLong(before));
-            products += added * (double) (objects.applyAsLong(after) - objects.applyAsLong(before));
+            double added = (double) changeAt(i, node, entries);
+            products += added * (double) changeAt(i, node, objects);
             squares += added * added;
         }
         long perEntry = squares == 0 ? 0 : Math.max(0, Math.round(products / squares));
