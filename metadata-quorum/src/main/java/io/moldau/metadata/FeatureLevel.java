@@ -142,10 +142,14 @@ public enum FeatureLevel {
     UNLISTED_BACKUPS(19),
 
     /// The leaders of a promoted topic report where its copy has ended.
-    PROMOTED_ENDS(19);
+    PROMOTED_ENDS(19),
+
+    /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
+    /// directory has a journal.
+    DURABLE_WRITES(20);
 
     /// The highest level that this build supports. It also supports all lower levels.
-    public static final int NEWEST = 19;
+    public static final int NEWEST = 20;
 
     /// The name under which ApiVersions reports the level.
     public static final String FEATURE_NAME = "moldau.version";

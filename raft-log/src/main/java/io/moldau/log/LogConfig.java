@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// The topic configuration that applies to a log, with Kafka's names and defaults.
 ///
 /// @param segmentJitterMs the maximum random jitter subtracted from `segmentMs` for each segment
+/// @param writeCaching whether records are committed before they are on disk
 /// @param minCleanableDirtyRatio the fraction of the log that must be dirty before it is compacted
 /// @param deleteRetentionMs how long a tombstone is retained after it is first compacted
 /// @param cleanupPolicy `delete`, `compact`, or both, separated by a comma
@@ -26,6 +27,7 @@ public record LogConfig(
         long retentionMs,
         long retentionBytes,
         int maxMessageBytes,
+        boolean writeCaching,
         long flushMessages,
         long flushMs,
         long fileDeleteDelayMs,
@@ -46,6 +48,8 @@ public record LogConfig(
         int maxDecompressedBatchBytes,
         int maxProducerIds,
         TieredConfig tiered) {
+    public static final String WRITE_CACHING = "write.caching";
+
     private static final LogConfig DEFAULTS =
             new LogConfig(
                     1 << 30,
@@ -56,6 +60,7 @@ public record LogConfig(
                     604_800_000L,
                     -1,
                     1_048_588,
+                    false,
                     Long.MAX_VALUE,
                     Long.MAX_VALUE,
                     60_000,
@@ -77,7 +82,7 @@ public record LogConfig(
                     1_000_000,
                     TieredConfig.DEFAULTS);
 
-    /// Returns Kafka's defaults.
+    /// Returns the defaults, which are Kafka's except that writes are not cached.
     public static LogConfig defaults() {
         return DEFAULTS;
     }
@@ -106,6 +111,9 @@ public record LogConfig(
                 longOr(settings, TopicConfig.RETENTION_MS_CONFIG, retentionMs),
                 longOr(settings, TopicConfig.RETENTION_BYTES_CONFIG, retentionBytes),
                 intOr(settings, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, maxMessageBytes),
+                settings.containsKey(WRITE_CACHING)
+                        ? Boolean.parseBoolean(settings.get(WRITE_CACHING))
+                        : writeCaching,
                 longOr(settings, TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, flushMessages),
                 longOr(settings, TopicConfig.FLUSH_MS_CONFIG, flushMs),
                 longOr(settings, TopicConfig.FILE_DELETE_DELAY_MS_CONFIG, fileDeleteDelayMs),
@@ -188,6 +196,11 @@ public record LogConfig(
                     default -> 0;
                 };
         return new BatchPolicy(rules, codec(), level);
+    }
+
+    /// Returns true if a replica may acknowledge records that a power failure can remove.
+    public boolean acknowledgesFromPageCache() {
+        return writeCaching && flushMessages > 1;
     }
 
     /// Returns true if the cleanup policy includes `compact`, in which case records must have a

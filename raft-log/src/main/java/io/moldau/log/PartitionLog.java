@@ -320,6 +320,11 @@ public final class PartitionLog {
         return flushes.recoveryPoint();
     }
 
+    /// Returns the offset below which all records survive a power failure. Thread-safe.
+    public long durableEndOffset() {
+        return flushes.recoveryPoint();
+    }
+
     /// Returns the epoch of the last append or [#startEpoch], or -1 for an empty log.
     public int latestEpoch() {
         return epochs.rebuildIfCorrupt(segments).latest();

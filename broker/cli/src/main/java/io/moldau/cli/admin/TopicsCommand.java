@@ -238,14 +238,18 @@ public final class TopicsCommand extends CommandGroup {
             return configs;
         }
 
-        /// Returns null if the broker omits a flush setting, as other implementations may.
+        /// Returns null if the broker omits a flush setting, as other implementations may. A broker
+        /// without `write.caching`, such as Kafka, caches writes.
         private static @Nullable String durability(Config configs) {
             var messages = configs.get(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG);
             var ms = configs.get(TopicConfig.FLUSH_MS_CONFIG);
+            var caching = configs.get("write.caching");
             return messages == null || ms == null
                     ? null
                     : DurabilitySummary.of(
-                            Long.parseLong(messages.value()), Long.parseLong(ms.value()));
+                            caching == null || Boolean.parseBoolean(caching.value()),
+                            Long.parseLong(messages.value()),
+                            Long.parseLong(ms.value()));
         }
 
         private static Map<String, Object> asObject(

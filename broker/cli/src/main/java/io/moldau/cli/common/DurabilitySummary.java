@@ -6,11 +6,15 @@ public final class DurabilitySummary {
 
     private DurabilitySummary() {}
 
+    /// @param writeCaching the effective value of `write.caching`
     /// @param flushMessages the effective value of `flush.messages`
     /// @param flushMs the effective value of `flush.ms`
-    public static String of(long flushMessages, long flushMs) {
+    public static String of(boolean writeCaching, long flushMessages, long flushMs) {
         if (flushMessages == 1) {
             return "acknowledged after a flush to disk";
+        }
+        if (!writeCaching) {
+            return "acknowledged after a flush to disk, with acks=all";
         }
         var text = new StringBuilder("acknowledged when in the page cache");
         if (flushMessages != NEVER) {

@@ -156,7 +156,8 @@ public final class CommonSettings {
     }
 
     /// Returns the static config that a node applies: its own, with the common settings replaced by
-    /// the values that won the vote, or else by the [ReplicationDefaults].
+    /// the values that won the vote, or else by the [ReplicationDefaults] and the
+    /// [WriteCachingRules].
     ///
     /// @param staticConfig this node's static config, which it may not have reported yet
     static Map<String, String> agreed(
@@ -176,6 +177,7 @@ public final class CommonSettings {
         reports.forEach((id, report) ->
                 (isControllerOnly(id, report, image) ? controllers : brokers).add(report));
         agreed.putAll(ReplicationDefaults.staticDefaults(image));
+        agreed.putAll(WriteCachingRules.staticDefaults(image));
         Set<String> reportedNames = new HashSet<>();
         reports.values().forEach(report -> reportedNames.addAll(report.keySet()));
         reportedNames.retainAll(NAMES);

@@ -63,7 +63,8 @@ public final class ConfigService implements ImageListener {
     @Override
     public void onImageChanged(ClusterImage before, ClusterImage after) {
         image = after;
-        boolean brokersChanged = nodesDiffer(before, after);
+        boolean brokersChanged =
+                nodesDiffer(before, after) || before.featureLevel() != after.featureLevel();
         for (var resource : after.configChangesSince(before)) {
             if (resource.type() == ConfigResource.Type.TOPIC) {
                 topicListeners.forEach(listener -> listener.accept(resource.name()));

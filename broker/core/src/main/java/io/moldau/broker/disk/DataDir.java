@@ -51,6 +51,7 @@ public final class DataDir implements AutoCloseable {
     private final DiskReserveFile reserve;
     private final AtomicLong estimatedFreeBytes = new AtomicLong(Long.MAX_VALUE);
     private final DiskProgress progress = new DiskProgress();
+    private final SyncTimes syncTimes = new SyncTimes();
     private final List<DirectoryStamp> stamps = new CopyOnWriteArrayList<>();
     private volatile @Nullable String failure;
     private volatile DiskSpaceLevel diskSpaceLevel = DiskSpaceLevel.ENOUGH;
@@ -191,6 +192,10 @@ public final class DataDir implements AutoCloseable {
 
     public DiskProgress progress() {
         return progress;
+    }
+
+    public SyncTimes syncTimes() {
+        return syncTimes;
     }
 
     /// Returns for how long work on this directory, or a shard that serves it, has made no

@@ -66,8 +66,8 @@ final class ReplicaLogFlusher {
     void onOpened() {
         var log = openLog.get();
         ackableEndOffset = log.logEndOffset();
-        if (log.unflushedRecords() >= log.config().flushMessages()) {
-            ackableEndOffset = log.recoveryPoint();
+        if (needsSync(log)) {
+            ackableEndOffset = log.durableEndOffset();
             start();
         }
     }
@@ -75,7 +75,7 @@ final class ReplicaLogFlusher {
     /// Makes the appended records ackable, either immediately or after a flush.
     void onAppended() {
         var log = openLog.get();
-        if (log.unflushedRecords() >= log.config().flushMessages()) {
+        if (needsSync(log)) {
             start();
             return;
         }
@@ -85,6 +85,11 @@ final class ReplicaLogFlusher {
         } else {
             setTimer(log);
         }
+    }
+
+    private static boolean needsSync(PartitionLog log) {
+        var config = log.config();
+        return log.unflushedRecords() >= (config.writeCaching() ? config.flushMessages() : 1);
     }
 
     void onTruncated() {
@@ -98,7 +103,9 @@ final class ReplicaLogFlusher {
     /// Applies a changed `flush.ms` to the records that are not flushed yet.
     void onReconfigured() {
         var log = openLog.get();
-        if (log.unflushedRecords() > 0) {
+        if (needsSync(log)) {
+            start();
+        } else if (log.unflushedRecords() > 0) {
             timerSet = false;
             setTimer(log);
         }
@@ -144,13 +151,16 @@ final class ReplicaLogFlusher {
         flushing = true;
         startedNanos = clock.monotonicNanos();
         boolean isAwaited = ackableEndOffset < log.logEndOffset();
-        var awaited = isAwaited ? logProvider.directoryOf(name).progress().begin() : null;
+        var directory = logProvider.directoryOf(name);
+        var awaited = isAwaited ? directory.progress().begin() : null;
         logProvider
                 .flusher(name)
                 .execute(() -> {
+                    long syncNanos = clock.monotonicNanos();
                     var error = sync(isAwaited ? ticket::sync : ticket::syncInBackground);
                     if (awaited != null) {
                         awaited.end();
+                        directory.syncTimes().add(clock.monotonicNanos() - syncNanos, 0);
                     }
                     shard.offer(() -> whenAttached.execute(() -> onSynced(log, ticket, error)));
                 });

@@ -404,8 +404,17 @@ public final class ReplicaLogHandle {
         return logProvider.directoryOf(name).problem();
     }
 
-    /// Returns the offset below which records are as durable as `flush.messages` requires. This
-    /// replica may acknowledge records up to this offset.
+    /// Returns true if `flush.messages` delays the response to a write with `acks=1`.
+    public boolean awaitsFlush(long endOffset) {
+        var log = heldLog();
+        return endOffset > ackableEndOffset()
+                && (log == null
+                        || log.logEndOffset() - log.durableEndOffset()
+                                >= log.config().flushMessages());
+    }
+
+    /// Returns the offset below which records are as durable as the topic requires. This replica
+    /// may acknowledge records up to this offset.
     public long ackableEndOffset() {
         return flusher.ackableEndOffset();
     }

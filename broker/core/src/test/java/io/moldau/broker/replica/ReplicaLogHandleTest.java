@@ -43,6 +43,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final Uuid ORDERS_ID = new Uuid(7, 11);
     private static final int EPOCH = 0;
+    private static final LogConfig CACHED = LogConfig.defaults().with("write.caching", "true");
 
     @TempDir private Path root;
     private Shards shards;
@@ -138,11 +139,20 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     }
 
     private long durableEnd() {
-        return onShard(() -> logHandle.log().recoveryPoint());
+        return onShard(() -> logHandle.log().durableEndOffset());
     }
 
     @Test
-    void recordsAreAckableImmediatelyByDefault() {
+    void recordsAreAckableOnlyOnDiskByDefault() {
+        assertThat(append("a", "b")).isZero();
+        await().until(() -> onShard(logHandle::ackableEndOffset) == 2);
+        assertThat(durableEnd()).isEqualTo(2);
+    }
+
+    @Test
+    void recordsAreAckableImmediatelyWithWriteCaching() {
+        config = CACHED;
+
         assertThat(append("a", "b")).isEqualTo(2);
         assertThat(durableEnd()).isZero();
     }
@@ -224,7 +234,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
 
     @Test
     void theLastAppendIsFlushedWithinFlushMs() {
-        config = LogConfig.defaults().with("flush.ms", "50");
+        config = CACHED.with("flush.ms", "50");
         append("a");
         await().atMost(Duration.ofSeconds(20)).until(() -> durableEnd() == 1);
 
@@ -238,7 +248,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     void settingFlushMsAlsoFlushesEarlierAppends() {
         append("a");
 
-        config = LogConfig.defaults().with("flush.ms", "50");
+        config = CACHED.with("flush.ms", "50");
         onShard(() -> {
             logHandle.reconfigure();
             return null;

@@ -130,11 +130,8 @@ record StartupBanner(BrokerConfig config, BrokerNode node) {
 
     private String durability() {
         var topics = config.topicDefaults();
-        var summary = DurabilitySummary.of(topics.flushMessages(), topics.flushMs());
-        boolean byDefault = topics.flushMessages() == Long.MAX_VALUE;
-        return byDefault
-                ? summary + "; log.flush.interval.messages=1 flushes before acknowledging"
-                : summary;
+        return DurabilitySummary.of(
+                topics.writeCaching(), topics.flushMessages(), topics.flushMs());
     }
 
     private static String memory() {

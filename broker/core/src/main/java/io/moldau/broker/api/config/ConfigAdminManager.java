@@ -12,6 +12,7 @@ import io.moldau.broker.config.ConfigAlteration.Operation;
 import io.moldau.broker.config.ConfigChangeValidator;
 import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.broker.config.TieredTopicRules;
+import io.moldau.broker.config.WriteCachingRules;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -237,7 +238,12 @@ public final class ConfigAdminManager {
                         .rejection(resource, after)
                         .or(() ->
                                 new BrokerChangeRules(settings.get(), metadata.image())
-                                        .rejection(resource, after));
+                                        .rejection(resource, after))
+                        .or(() ->
+                                WriteCachingRules.rejection(
+                                        metadata.image().configs(resource),
+                                        after,
+                                        metadata.image()));
         if (conflict.isPresent()) {
             var error =
                     resource.type() == ConfigResource.Type.TOPIC

@@ -8,6 +8,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigChangeValidator;
 import io.moldau.broker.config.TieredTopicRules;
+import io.moldau.broker.config.WriteCachingRules;
 import io.moldau.broker.config.definition.LimitSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.quota.MutationQuota;
@@ -167,6 +168,9 @@ public record TopicCreator(
             case ConfigAlteration.Accepted(var overrides) ->
                     new TieredTopicRules(settings.get(), metadata.image())
                             .ofTopic(requested.name(), overrides)
+                            .or(() ->
+                                    WriteCachingRules.rejection(
+                                            Map.of(), overrides, metadata.image()))
                             .<Validation>map(
                                     reason -> new Validation.Invalid(Errors.INVALID_CONFIG, reason))
                             .orElseGet(() ->

@@ -124,14 +124,24 @@ public final class LogSettings {
                                     + " recovery.")
                     .withValidator(Range.atLeast(0));
 
+    public static final Setting WRITE_CACHING =
+            ofBoolean(
+                            "log.write.caching",
+                            false,
+                            "Whether records are acknowledged with acks=all and delivered to consumers"
+                                    + " before they are on disk, as in Kafka. A power failure can then"
+                                    + " lose them.")
+                    .clusterWide();
+
     public static final List<Setting> FLUSHING =
             List.of(
+                    WRITE_CACHING,
                     ofLong(
                                     "log.flush.interval.messages",
                                     Long.MAX_VALUE,
                                     "The number of unflushed records at which a partition is"
-                                            + " flushed to disk. With 1, every write is flushed before"
-                                            + " it is acknowledged.")
+                                            + " flushed to disk. With 1, even a write with acks=1 is on disk"
+                                            + " before it is acknowledged.")
                             .withValidator(Range.atLeast(1))
                             .clusterWide(),
                     withoutDefault(

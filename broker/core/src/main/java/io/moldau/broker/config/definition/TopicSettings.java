@@ -85,6 +85,7 @@ final class TopicSettings {
 
     private static final List<TopicSetting> DURABILITY =
             List.of(
+                    overriding("log.write.caching", "write.caching"),
                     overriding("log.flush.interval.messages", "flush.messages"),
                     withSynonyms(
                             ofLong(

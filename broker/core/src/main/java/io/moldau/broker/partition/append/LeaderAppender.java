@@ -135,7 +135,7 @@ public final class LeaderAppender {
             int timeoutMs,
             AppendResult result,
             Consumer<AppendResult> callback) {
-        if (endOffset <= (acksAll ? replica.highWatermark() : logHandle.ackableEndOffset())) {
+        if (acksAll ? endOffset <= replica.highWatermark() : !logHandle.awaitsFlush(endOffset)) {
             callback.accept(result);
         } else if (acksAll) {
             awaitingCommit.add(endOffset, timeoutMs, result, callback);

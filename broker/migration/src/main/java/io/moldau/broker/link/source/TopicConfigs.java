@@ -49,6 +49,7 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
                     "compression.type",
                     MIN_ISR,
                     "unclean.leader.election.enable",
+                    "write.caching",
                     "flush.messages",
                     "flush.ms");
 
@@ -144,6 +145,7 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
         return switch (name) {
             case MIN_ISR -> numberOf(value) > numberOf(other);
             case "flush.messages", "flush.ms" -> numberOf(value) < numberOf(other);
+            case "write.caching" -> isSame(value, "false") && !isSame(other, "false");
             case "unclean.leader.election.enable" ->
                     isSame(value, "false") && isSame(other, "true");
             default -> false;

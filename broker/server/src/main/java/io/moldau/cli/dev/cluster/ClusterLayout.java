@@ -43,6 +43,7 @@ final class ClusterLayout {
     /// Groups form without delay, and a nearly full disk of a build machine is usable.
     private static final Map<String, String> TEST_DEFAULTS =
             Map.ofEntries(
+                    entry("log.write.caching", "true"),
                     entry("group.initial.rebalance.delay.ms", "0"),
                     entry("group.min.session.timeout.ms", "100"),
                     entry("group.consumer.heartbeat.interval.ms", "100"),
