@@ -429,6 +429,7 @@ declare namespace Api {
     freeBytes: number;
     minFreeBytes: number;
     problem: string | null;
+    syncMs: number | null;
   }
   interface Empty {
   }

@@ -144,6 +144,9 @@ public enum FeatureLevel {
     /// The leaders of a promoted topic report where its copy has ended.
     PROMOTED_ENDS(19),
 
+    /// The impairment of a directory whose syncs are slow.
+    SLOW_DISKS(20),
+
     /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
     /// directory has a journal.
     DURABLE_WRITES(20);

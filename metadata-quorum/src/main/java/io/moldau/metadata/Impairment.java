@@ -20,7 +20,10 @@ public record Impairment(
         /// A data directory has so little free space that it rejects producers.
         DISK_LOW,
         /// The node's heartbeats or metadata are late most of the time.
-        NODE_SLOW
+        NODE_SLOW,
+        /// The syncs of a data directory take much longer than those of the other nodes. Requires
+        /// [FeatureLevel#SLOW_DISKS].
+        DISK_SLOW
     }
 
     /// Returns an impairment of all replicas of a node.
@@ -50,6 +53,9 @@ public record Impairment(
             case NODE_SLOW ->
                     "Node %s is slow: check its CPU limit, its memory and its network."
                             .formatted(nodeId);
+            case DISK_SLOW ->
+                    "The directory %s of node %s syncs much more slowly than those of the other nodes: check its disk."
+                            .formatted(directory, nodeId);
         };
     }
 

@@ -25,9 +25,10 @@ public record ReplicaHealth(Map<Integer, NodeImage> nodes, @Nullable PartitionId
 
     private static int severity(Cause cause) {
         return switch (cause) {
-            case NODE_SLOW -> 1; // It serves all requests, but late.
-            case DISK_LOW -> 2; // It serves only consumers.
-            case DISK_STALLED, METADATA_STALLED -> 3;
+            case DISK_SLOW -> 1; // It serves all requests, but writes late.
+            case NODE_SLOW -> 2; // It serves all requests, but late.
+            case DISK_LOW -> 3; // It serves only consumers.
+            case DISK_STALLED, METADATA_STALLED -> 4;
         };
     }
 
@@ -50,7 +51,8 @@ public record ReplicaHealth(Map<Integer, NodeImage> nodes, @Nullable PartitionId
         var leaderNode = nodes.get(leader);
         return leaderNode != null
                 && leaderNode.eligible()
-                && (has(follower, Cause.NODE_SLOW)
+                && (has(follower, Cause.DISK_SLOW)
+                        || has(follower, Cause.NODE_SLOW)
                         || has(follower, Cause.DISK_STALLED)
                         || has(follower, Cause.METADATA_STALLED));
     }

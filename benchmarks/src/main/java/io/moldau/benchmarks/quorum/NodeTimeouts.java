@@ -31,6 +31,7 @@ record NodeTimeouts(int factor) {
                 new HealthSettings(
                         factor * health.stallTimeoutMs(),
                         factor * health.slowThresholdMs(),
-                        health.recoveryMs()));
+                        health.recoveryMs(),
+                        health.slowSyncMs()));
     }
 }

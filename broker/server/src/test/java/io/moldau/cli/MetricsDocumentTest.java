@@ -103,6 +103,7 @@ class MetricsDocumentTest {
                     new StreamsTestMember(node.bootstrap(), "counter", "thread", "orders")) {
                 thread.join();
             }
+            node.commands().run("cluster upgrade status"); // Probes the idle disk.
             // Offsets are reported as expiring during the last day of their retention.
             clock.aheadMs().set(TimeUnit.HOURS.toMillis(6 * 24 + 12));
 

@@ -154,7 +154,7 @@ class ClusterCheckIT {
                     "",
                     ExitStatus.NOT_READY,
                     "failed health - Node 3 ",
-                    "unchecked 8 checks 3 Node 3 .*Not checked: machines, client-ports",
+                    "unchecked 9 checks 3 Node 3 .*Not checked: machines, client-ports",
                     "ok client-ports 1,2 ");
 
             nodes.kill(2);
@@ -164,13 +164,13 @@ class ClusterCheckIT {
 
     private void checkWithFewerRights(InProcessNodes nodes) throws IOException {
         logIn("reader", nodes);
-        awaitCheck("", ExitStatus.UNCHECKED, "unchecked 13 checks - .*not authorized for DESCRIBE");
+        awaitCheck("", ExitStatus.UNCHECKED, "unchecked 14 checks - .*not authorized for DESCRIBE");
 
         logIn("admin", nodes);
         run("acls allow --principal reader --operation Describe --cluster").assertSuccess();
         logIn("reader", nodes);
         awaitCheck(
-                "", ExitStatus.UNCHECKED, "unchecked 8 checks - .*DESCRIBE_CONFIGS", "ok voters");
+                "", ExitStatus.UNCHECKED, "unchecked 9 checks - .*DESCRIBE_CONFIGS", "ok voters");
 
         logIn("admin", nodes);
         run("topics create salaries --replication-factor 1").assertSuccess();
@@ -225,7 +225,7 @@ class ClusterCheckIT {
         try (var cluster = version.cluster(3)) {
             cluster.start();
             connection = "-b " + cluster.bootstrap();
-            awaitCheck("", ExitStatus.UNCHECKED, "unchecked 13 checks - No running broker has a");
+            awaitCheck("", ExitStatus.UNCHECKED, "unchecked 14 checks - No running broker has a");
 
             version.select(Version.CURRENT);
             cluster.node(3).close();
@@ -235,8 +235,8 @@ class ClusterCheckIT {
             awaitCheck(
                     "",
                     ExitStatus.NOT_READY,
-                    "unchecked 8 checks 1 Node 1 .*version",
-                    "unchecked 8 checks 2 Node 2 .*version",
+                    "unchecked 9 checks 1 Node 1 .*version",
+                    "unchecked 9 checks 2 Node 2 .*version",
                     "warning client-ports 3 ",
                     "ok voters");
         }

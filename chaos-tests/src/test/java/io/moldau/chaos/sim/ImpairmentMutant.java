@@ -44,7 +44,11 @@ public enum ImpairmentMutant implements MutationHooks {
     RECOVERS_AT_ONCE {
         @Override
         public HealthSettings healthSettings(HealthSettings settings) {
-            return new HealthSettings(settings.stallTimeoutMs(), settings.slowThresholdMs(), 1);
+            return new HealthSettings(
+                    settings.stallTimeoutMs(),
+                    settings.slowThresholdMs(),
+                    1,
+                    settings.slowSyncMs());
         }
     },
 
@@ -53,7 +57,10 @@ public enum ImpairmentMutant implements MutationHooks {
         @Override
         public HealthSettings healthSettings(HealthSettings settings) {
             return new HealthSettings(
-                    settings.stallTimeoutMs(), settings.slowThresholdMs(), Integer.MAX_VALUE);
+                    settings.stallTimeoutMs(),
+                    settings.slowThresholdMs(),
+                    Integer.MAX_VALUE,
+                    settings.slowSyncMs());
         }
     };
 

@@ -34,6 +34,7 @@ public final class ImpairmentCodec {
                                     case DISK_STALLED -> ImpairmentCause.DISK_STALLED;
                                     case DISK_LOW -> ImpairmentCause.DISK_LOW;
                                     case NODE_SLOW -> ImpairmentCause.NODE_SLOW;
+                                    case DISK_SLOW -> ImpairmentCause.DISK_SLOW;
                                 });
         ProtoValues.setIfPresent(impairment.directory(), proto::setDirectory);
         if (impairment.partitions() != null) {
@@ -62,6 +63,7 @@ public final class ImpairmentCodec {
                     case DISK_STALLED -> Cause.DISK_STALLED;
                     case DISK_LOW -> Cause.DISK_LOW;
                     case NODE_SLOW -> Cause.NODE_SLOW;
+                    case DISK_SLOW -> Cause.DISK_SLOW;
                     case UNRECOGNIZED -> throw ProtoValues.unknown("impairment");
                 },
                 proto.hasDirectory() ? proto.getDirectory() : null,

@@ -6,6 +6,7 @@ import static io.moldau.metadata.decision.Decision.rejected;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.MetadataCommand.ChangeStreamsGroup;
@@ -113,6 +114,11 @@ public final class FeatureDecisions {
         if (command instanceof MetadataCommand.SetImpairments
                 && !image.supports(FeatureLevel.IMPAIRMENTS)) {
             return levelTooLow("Impairments require");
+        }
+        if (command instanceof MetadataCommand.SetImpairments set
+                && set.impairments().stream().anyMatch(each -> each.cause() == Cause.DISK_SLOW)
+                && !image.supports(FeatureLevel.SLOW_DISKS)) {
+            return levelTooLow("The impairment of a slow disk requires");
         }
         if (!image.supports(FeatureLevel.TIERED_STORAGE)
                 && (command instanceof MetadataCommand.ChangeTiering

@@ -58,6 +58,7 @@ public final class ControllerCore {
                 voters.onMembershipChanged(membership, image, nowMs);
                 features.onMembershipChanged(membership);
                 balance.onElected(image, nowMs);
+                health.onMembershipChanged(membership);
                 health.onElected(image, nowMs);
                 formerController.onElected(image);
                 liveness.onElected(image, nowMs, effects);
@@ -82,6 +83,7 @@ public final class ControllerCore {
             case CommandCompleted(long id, var outcome) ->
                     liveness.onCommandCompleted(id, outcome, effects);
             case MembershipChanged(var membership) -> {
+                health.onMembershipChanged(membership);
                 voters.onMembershipChanged(membership, image, nowMs);
                 features.onMembershipChanged(membership);
             }

@@ -8,8 +8,10 @@ package io.moldau.quorum.controller;
 ///   slow; must exceed the heartbeat interval
 /// @param recoveryMs `broker.recovery.time.ms`: the time without delays after which a first
 ///   impairment ends
-public record HealthSettings(long stallTimeoutMs, long slowThresholdMs, long recoveryMs) {
-    public static final HealthSettings DEFAULTS = new HealthSettings(2500, 400, 10_000);
+/// @param slowSyncMs `broker.slow.sync.threshold.ms`: the shortest sync time that can be slow
+public record HealthSettings(
+        long stallTimeoutMs, long slowThresholdMs, long recoveryMs, long slowSyncMs) {
+    public static final HealthSettings DEFAULTS = new HealthSettings(2500, 400, 10_000, 20);
 
     boolean isEnabled() {
         return stallTimeoutMs > 0;

@@ -8,6 +8,7 @@ import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.MetadataCommand.SetImpairments;
 import io.moldau.metadata.NodeImage;
 import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
+import io.moldau.quorum.controller.ControllerEvent.Membership;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +22,8 @@ import java.util.TreeSet;
 /// a whole stall timeout. Otherwise the cause is probably common to all, and moving leaders would
 /// only add load. An impairment ends after a period without delays that doubles with each
 /// repetition. The impairments are in the image, so the next controller continues with them.
+///
+/// Syncs that are too short to be delays are compared between the nodes; see [SyncComparison].
 final class NodeHealthTracker {
     private static final int DOUBLINGS_MAX = 5;
 
@@ -56,6 +59,7 @@ final class NodeHealthTracker {
     private final HealthSettings settings;
     private final ControllerRequestTracker requests;
     private final Map<Integer, TrackedNode> nodes = new TreeMap<>();
+    private Membership membership = Membership.NONE;
     private long highestIndex = -1;
     private long lastEventMs;
     private long resumedMs = Long.MIN_VALUE;
@@ -75,6 +79,10 @@ final class NodeHealthTracker {
         lastEventMs = nowMs;
         noImpairmentUntilMs = nowMs + settings.stallTimeoutMs() / 3;
         noTransferUntilMs = nowMs;
+    }
+
+    void onMembershipChanged(Membership changed) {
+        membership = changed;
     }
 
     /// @param node the registration to which the heartbeat's session belongs
@@ -110,6 +118,7 @@ final class NodeHealthTracker {
         detectOwnPause(nowMs);
         nodes.keySet().retainAll(image.nodes().keySet());
         image.nodes().values().forEach(node -> observe(node, nowMs));
+        compareSyncs(image, nowMs);
         if (areMostNodesSuspect(image, nowMs)) {
             noImpairmentUntilMs = nowMs + settings.stallTimeoutMs();
         }
@@ -139,6 +148,20 @@ final class NodeHealthTracker {
         tracked.wasImpaired = isImpaired;
     }
 
+    /// Leaves out the nodes whose last report may be outdated.
+    private void compareSyncs(ClusterImage image, long nowMs) {
+        var running =
+                image.nodes().values().stream()
+                        .map(node -> tracked(node, nowMs))
+                        .filter(tracked -> tracked.lastSilentMs != nowMs)
+                        .map(tracked -> tracked.progress)
+                        .toList();
+        var comparison =
+                new SyncComparison(
+                        settings, running.stream().map(NodeProgress::syncTimes).toList());
+        running.forEach(progress -> progress.compareSyncs(comparison, nowMs));
+    }
+
     /// Leaves out nodes whose delays are known already, because a disk can stay hung for days.
     private boolean areMostNodesSuspect(ClusterImage image, long nowMs) {
         int healthy = 0;
@@ -163,7 +186,7 @@ final class NodeHealthTracker {
             return node.impairments();
         }
         var impairments = new TreeSet<>(BY_SUBJECT);
-        impairments.addAll(newImpairments(node, nowMs));
+        impairments.addAll(newImpairments(node, image, nowMs));
         if (image.nodes().size() > 1) {
             // The space level has its own hysteresis, and the rules for leaders compare replicas.
             impairments.addAll(tracked.progress.lowDisks());
@@ -176,7 +199,7 @@ final class NodeHealthTracker {
         return List.copyOf(impairments);
     }
 
-    private List<Impairment> newImpairments(NodeImage node, long nowMs) {
+    private List<Impairment> newImpairments(NodeImage node, ClusterImage image, long nowMs) {
         if (nowMs < noImpairmentUntilMs) {
             return List.of();
         }
@@ -187,6 +210,9 @@ final class NodeHealthTracker {
                 && !progress.isMetadataStalled()
                 && progress.isMetadataSlow(nowMs)) {
             found.add(Impairment.ofNode(Cause.NODE_SLOW));
+        }
+        if (image.supports(FeatureLevel.SLOW_DISKS)) {
+            found.addAll(progress.slowDisks());
         }
         return found;
     }
@@ -221,11 +247,27 @@ final class NodeHealthTracker {
         boolean isSlow =
                 image.supports(FeatureLevel.IMPAIRMENTS)
                         ? node.hasImpairment(Cause.NODE_SLOW) && progress.isProcessSuspect(nowMs)
-                        : newImpairments(node, nowMs).contains(Impairment.ofNode(Cause.NODE_SLOW));
+                        : newImpairments(node, image, nowMs)
+                                .contains(Impairment.ofNode(Cause.NODE_SLOW));
         if (isSlow || progress.isMetadataStalled()) {
             noTransferUntilMs = nowMs + settings.stallTimeoutMs();
             effects.add(new ControllerEffect.TransferLeadership());
+        } else if (node.hasImpairment(Cause.DISK_SLOW)
+                && progress.isMetadataDiskSlow()
+                && canOtherVotersCommit(image)) {
+            noTransferUntilMs = nowMs + settings.recoveryMs();
+            effects.add(new ControllerEffect.TransferLeadership());
         }
+    }
+
+    /// Returns true if the other voters are a majority, and any of them would be a better leader.
+    /// Two voters with slow disks therefore do not pass the leadership back and forth.
+    private boolean canOtherVotersCommit(ClusterImage image) {
+        return membership.voters().size() > 2
+                && membership.voters().stream()
+                        .filter(voter -> voter.nodeId() != self)
+                        .map(voter -> image.node(voter.nodeId()))
+                        .allMatch(node -> node != null && !node.fenced() && !node.isImpaired());
     }
 
     /// See [ControllerCore#hasStaleMetadata].

@@ -4,6 +4,7 @@ import io.moldau.metadata.Impairment;
 import io.moldau.metadata.Impairment.Cause;
 import io.moldau.quorum.controller.ControllerEvent.Heartbeat;
 import io.moldau.quorum.controller.ProgressReport.Directory;
+import io.moldau.quorum.controller.ProgressReport.SyncTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ final class NodeProgress {
     private final DelayHistory heartbeats;
     private final DelayHistory metadata;
     private final Map<String, DelayHistory> disks = new TreeMap<>();
+    private final Map<String, SyncHistory> syncs = new TreeMap<>();
     private final long firstSeenMs;
     private ProgressReport report = ProgressReport.NONE;
     private boolean hasHeartbeat;
@@ -109,7 +111,40 @@ final class NodeProgress {
         });
     }
 
-    /// Returns the impairments that the evidence supports now, apart from low disks.
+    List<SyncTime> syncTimes() {
+        return report.syncTimes();
+    }
+
+    void compareSyncs(SyncComparison comparison, long nowMs) {
+        for (var time : report.syncTimes()) {
+            syncs.computeIfAbsent(time.path(), _ -> new SyncHistory(settings, nowMs))
+                    .onCompared(comparison.isSlow(time), comparison.isSuspect(time), nowMs);
+        }
+    }
+
+    private boolean isLastinglySlow(SyncTime time) {
+        var history = syncs.get(time.path());
+        return history != null && history.isLastinglySlow();
+    }
+
+    /// Returns the impairments of the directories whose syncs have been slow for a whole window.
+    List<Impairment> slowDisks() {
+        return report.syncTimes().stream()
+                .filter(this::isLastinglySlow)
+                .flatMap(time ->
+                        report.directories().stream()
+                                .filter(each -> each.path().equals(time.path())))
+                .map(directory -> impairment(Cause.DISK_SLOW, directory))
+                .toList();
+    }
+
+    /// Returns true if one of the [#slowDisks] holds the quorum's log.
+    boolean isMetadataDiskSlow() {
+        return report.syncTimes().stream()
+                .anyMatch(time -> time.holdsMetadata() && isLastinglySlow(time));
+    }
+
+    /// Returns the impairments that the evidence supports now, apart from low and slow disks.
     ///
     /// @param isFenced true if the node may be catching up, which takes any amount of time
     List<Impairment> delayImpairments(boolean isFenced, long nowMs) {
@@ -170,6 +205,11 @@ final class NodeProgress {
             case DISK_STALLED, DISK_LOW -> {
                 var path = impairment.directory();
                 var history = path == null ? null : disks.get(path);
+                yield history == null ? firstSeenMs : history.lastSuspectMs();
+            }
+            case DISK_SLOW -> {
+                var path = impairment.directory();
+                var history = path == null ? null : syncs.get(path);
                 yield history == null ? firstSeenMs : history.lastSuspectMs();
             }
         };

@@ -14,8 +14,12 @@ public interface LocalNode {
     /// Returns the index up to which this node's clients see the metadata.
     long visibleIndex();
 
-    /// Returns the data directories that are waiting or low on space.
+    /// Returns the data directories that are waiting, low on space or slow to sync.
     default List<ProgressReport.Directory> directories() {
+        return List.of();
+    }
+
+    default List<ProgressReport.SyncTime> syncTimes() {
         return List.of();
     }
 

@@ -91,6 +91,8 @@ public final class NodeSession implements AutoCloseable {
     /// Read once per interval, because heartbeats are more frequent while topics are created.
     private List<ProgressReport.Directory> directories = List.of();
 
+    private List<ProgressReport.SyncTime> syncTimes = List.of();
+
     /// The index that this node must apply before its metadata is current again, or [#NOT_STALE].
     private volatile long staleUntilIndex = NOT_STALE;
 
@@ -132,7 +134,8 @@ public final class NodeSession implements AutoCloseable {
                                 new ProgressReport(
                                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                                         quorum.stalledMs(),
-                                        directories),
+                                        directories,
+                                        syncTimes),
                                 node.memory()));
             }
         }
@@ -507,6 +510,7 @@ public final class NodeSession implements AutoCloseable {
             return;
         }
         directories = node.directories();
+        syncTimes = node.syncTimes();
         countSilence();
         if (attempt == null) {
             endStalenessIfCaughtUp();

@@ -3,9 +3,11 @@ package io.moldau.quorum.session;
 import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.codec.ImpairmentCodec;
 import io.moldau.proto.cluster.DirectoryProgress;
+import io.moldau.proto.cluster.DirectorySyncTime;
 import io.moldau.proto.cluster.Progress;
 import io.moldau.quorum.controller.ProgressReport;
 import io.moldau.quorum.controller.ProgressReport.Directory;
+import io.moldau.quorum.controller.ProgressReport.SyncTime;
 import io.moldau.quorum.session.SessionHost.Heartbeat;
 import io.moldau.quorum.session.SessionHost.HeartbeatResponse;
 
@@ -28,6 +30,13 @@ final class SessionCodec {
             if (directory.partitions() != null) {
                 proto.setPartitions(ImpairmentCodec.encode(directory.partitions()));
             }
+        }
+        for (var time : report.syncTimes()) {
+            progress.addSyncTimesBuilder()
+                    .setPath(time.path())
+                    .setMedianMicros(time.medianMicros())
+                    .setAwaited(time.isAwaited())
+                    .setHoldsMetadata(time.holdsMetadata());
         }
         var message = io.moldau.proto.cluster.Heartbeat.newBuilder();
         if (heartbeat.memory() != null) {
@@ -70,7 +79,16 @@ final class SessionCodec {
         return new ProgressReport(
                 proto.getSentAtMs(),
                 proto.getMetadataStalledMs(),
-                proto.getDirectoriesList().stream().map(SessionCodec::decode).toList());
+                proto.getDirectoriesList().stream().map(SessionCodec::decode).toList(),
+                proto.getSyncTimesList().stream().map(SessionCodec::decode).toList());
+    }
+
+    private static SyncTime decode(DirectorySyncTime proto) {
+        return new SyncTime(
+                proto.getPath(),
+                proto.getMedianMicros(),
+                proto.getAwaited(),
+                proto.getHoldsMetadata());
     }
 
     private static Directory decode(DirectoryProgress proto) {

@@ -73,7 +73,7 @@ class ImpairmentDecisionsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"METADATA_STALLED", "DISK_STALLED", "NODE_SLOW"})
+    @EnumSource(names = {"METADATA_STALLED", "DISK_STALLED", "NODE_SLOW", "DISK_SLOW"})
     void aDelayedLeaderHandsOverAndLeavesTheIsr(Cause cause) {
         create("t", 2, 1, 2, 3);
 
@@ -240,6 +240,7 @@ class ImpairmentDecisionsTest {
                         Impairment.ofNode(METADATA_STALLED),
                         new Impairment(DISK_STALLED, "/a", Set.of(new PartitionId(id(1), 1))),
                         new Impairment(DISK_LOW, "/b", Set.of()),
+                        new Impairment(Cause.DISK_SLOW, "/c", null),
                         Impairment.ofNode(NODE_SLOW));
         var state = new MetadataState();
         state.restoreImage(image);
@@ -252,6 +253,27 @@ class ImpairmentDecisionsTest {
         SnapshotCodec.read(restored, new ByteArrayInputStream(snapshot.toByteArray()));
 
         assertThat(restored.image().nodes().get(1).impairments()).isEqualTo(impairments);
+    }
+
+    @Test
+    void aSlowDiskStaysInTheIsrThatNeedsIt() {
+        create("t", 3, 1, 2, 3);
+
+        impair(1, Cause.DISK_SLOW);
+
+        assertState("t", 2, 1, 2, 3);
+    }
+
+    @Test
+    void aSlowDiskRequiresItsFeatureLevel() {
+        var old =
+                after(
+                        new RaiseFeatureLevel("", FeatureLevel.SLOW_DISKS.number() - 1),
+                        Images.cluster(3));
+        var slow = List.of(new Impairment(Cause.DISK_SLOW, "/a", null));
+
+        assertThat(error(new SetImpairments(1, epoch(1, old), slow), old))
+                .isEqualTo(Errors.UNSUPPORTED_VERSION);
     }
 
     @Test

@@ -49,7 +49,8 @@ class NodeHealthTrackerTest extends ControllerFixture {
                 appliedIndex = Math.max(appliedIndex, applies.getAsLong());
                 var disk = new Directory("/data", diskStalledMs.getAsLong(), isLow, partitions);
                 var report =
-                        new ProgressReport(nowMs, metadataStalledMs.getAsLong(), List.of(disk));
+                        new ProgressReport(
+                                nowMs, metadataStalledMs.getAsLong(), List.of(disk), List.of());
                 inFlight.add(new Heartbeat(session, appliedIndex, appliedIndex, false, report));
             }
         }
@@ -342,7 +343,7 @@ class NodeHealthTrackerTest extends ControllerFixture {
                         3,
                         -1,
                         10_000,
-                        new HealthSettings(-1, 400, 10_000)));
+                        new HealthSettings(-1, 400, 10_000, 20)));
         run(MINUTE_MS);
 
         assertThat(image.hasImpairedNodes()).isFalse();

@@ -12,6 +12,7 @@ import io.moldau.broker.acl.Resource;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.disk.SyncTimes;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.metrics.ClientTelemetryMetrics;
 import io.moldau.broker.metrics.ClusterMetrics;
@@ -36,6 +37,7 @@ import io.moldau.broker.partition.PartitionReport;
 import io.moldau.broker.partition.PartitionStats;
 import io.moldau.broker.security.CertificateValidity;
 import io.moldau.broker.telemetry.ClientTelemetry;
+import io.moldau.broker.traffic.DurationHistogram;
 import io.moldau.broker.traffic.NodeTraffic;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.env.Clock;
@@ -215,9 +217,24 @@ class AdminServerTest {
 
         List<DiskStats> disks() {
             return List.of(
-                    new DiskStats("/a", true, DiskSpaceLevel.LOW, 500, 1_000, "The disk is full."),
                     new DiskStats(
-                            "/b", false, DiskSpaceLevel.ENOUGH, 0, 1_000, "The disk has failed."));
+                            "/a",
+                            true,
+                            DiskSpaceLevel.LOW,
+                            500,
+                            1_000,
+                            "The disk is full.",
+                            new DurationHistogram().snapshot(),
+                            new SyncTimes.Median(2_500_000, true)),
+                    new DiskStats(
+                            "/b",
+                            false,
+                            DiskSpaceLevel.ENOUGH,
+                            0,
+                            1_000,
+                            "The disk has failed.",
+                            new DurationHistogram().snapshot(),
+                            null));
         }
 
         LogStats logs() {
@@ -558,6 +575,7 @@ class AdminServerTest {
                         "moldau_log_repairs_total 1.0",
                         "moldau_disk_free_bytes{directory=\"/a\"} 500.0",
                         "moldau_disk_min_free_bytes{directory=\"/a\"} 1000.0",
+                        "moldau_disk_sync_median_seconds{directory=\"/a\"} 0.0025",
                         "moldau_disk_full{directory=\"/a\"} 1.0");
     }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         description =
-                "Check whether the cluster is ready for production: replicas, voters, racks, open ports, file descriptors, file systems, clocks and backups. The exit status is 0 if it is, 13 if a check has failed, and otherwise 11 if something could not be checked.")
+                "Check whether the cluster is ready for production: replicas, voters, racks, open ports, file descriptors, file systems, sync times, clocks and backups. The exit status is 0 if it is, 13 if a check has failed, and otherwise 11 if something could not be checked.")
 final class CheckClusterCommand extends AdminCommand {
     /// Above the time that a node waits for the others.
     private static final int TIMEOUT_MS = 25_000;

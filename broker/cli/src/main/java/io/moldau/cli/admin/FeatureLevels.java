@@ -3,6 +3,8 @@ package io.moldau.cli.admin;
 import static io.moldau.metadata.FeatureLevel.FEATURE_NAME;
 
 import io.moldau.metadata.FeatureLevel;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.NullMarked;
 /// @param supported by node id; empty for a node that has not responded
 @NullMarked
 record FeatureLevels(SortedMap<Integer, OptionalInt> supported, int finalized) {
+    private static final String SYNCING_ADVICE =
+            " Writes with acks=all then wait for a sync on each in-sync replica, unless log.write.caching is true.";
+
     static FeatureLevels read(Admin admin) throws ExecutionException, InterruptedException {
         var options = new DescribeClusterOptions().includeFencedBrokers(true);
         var nodes = admin.describeCluster(options).nodes().get();
@@ -30,6 +35,13 @@ record FeatureLevels(SortedMap<Integer, OptionalInt> supported, int finalized) {
                     node.isFenced() ? OptionalInt.empty() : supportedLevel(admin, node.id()));
         }
         return new FeatureLevels(supported, finalized);
+    }
+
+    List<Integer> responding() {
+        return supported.entrySet().stream()
+                .filter(node -> node.getValue().isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     /// Returns 0 if a node has not responded.
@@ -56,13 +68,18 @@ record FeatureLevels(SortedMap<Integer, OptionalInt> supported, int finalized) {
             return "Not all nodes responded; remove any node that is permanently gone.";
         }
         if (common() > finalized) {
-            return "All nodes support level %s. 'moldau cluster upgrade finalize' enables it; after that no node can be downgraded."
-                    .formatted(common());
+            return "All nodes support level %s. 'moldau cluster upgrade finalize' enables it; after that no node can be downgraded.%s"
+                    .formatted(common(), startsSyncing() ? SYNCING_ADVICE : "");
         }
         return highest() > finalized
                 ? "Only some nodes support level %s. Upgrade the others before you finalize it."
                         .formatted(highest())
                 : "There is nothing to finalize.";
+    }
+
+    private boolean startsSyncing() {
+        return FeatureLevel.DURABLE_WRITES.isIn(common())
+                && !FeatureLevel.DURABLE_WRITES.isIn(finalized);
     }
 
     private static OptionalInt supportedLevel(Admin admin, int nodeId) throws InterruptedException {

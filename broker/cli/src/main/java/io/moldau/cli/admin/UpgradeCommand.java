@@ -5,6 +5,7 @@ import static io.moldau.metadata.FeatureLevel.FEATURE_NAME;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
+import io.moldau.cli.endpoint.ListenerPages;
 import io.moldau.cli.text.Table;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -25,13 +26,17 @@ final class UpgradeCommand extends CommandGroup {
     @Command(
             name = "status",
             description =
-                    "Show the feature level that each node supports, and the finalized level.")
+                    "Show the feature level that each node supports, the finalized level, and how long a sync takes on each node's slowest disk. The sync time needs DescribeConfigs on the cluster.")
     static final class Status extends AdminCommand {
         @Override
         protected void run(Admin admin) throws Exception {
             var levels = FeatureLevels.read(admin);
+            var syncMs =
+                    NodeSyncTimes.read(
+                            new ListenerPages(admin, client().properties(Map.of())),
+                            levels.responding());
             var table =
-                    new Table("node", "supportedLevel", "finalizedLevel")
+                    new Table("node", "supportedLevel", "finalizedLevel", "syncMs")
                             .withLegacyField("knows", "supportedLevel")
                             .withLegacyField("inUse", "finalizedLevel");
             levels.supported()
@@ -39,7 +44,8 @@ final class UpgradeCommand extends CommandGroup {
                             table.row(
                                     node,
                                     level.isPresent() ? level.getAsInt() : null,
-                                    levels.finalized()));
+                                    levels.finalized(),
+                                    syncMs.get(node)));
             print(table, "No node is registered.");
             printStatus(levels.advice());
         }

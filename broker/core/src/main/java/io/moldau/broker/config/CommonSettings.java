@@ -63,6 +63,7 @@ public final class CommonSettings {
                                     "broker.session.timeout.ms",
                                     "broker.stall.timeout.ms",
                                     "broker.slow.threshold.ms",
+                                    "broker.slow.sync.threshold.ms",
                                     "broker.recovery.time.ms",
                                     "quorum.voter.replace.after.ms",
                                     "cluster.upgrade.finalize.after.ms",

@@ -217,12 +217,14 @@ public final class DataDir implements AutoCloseable {
     }
 
     /// Like [#touch], but also waits for the device. XFS keeps accepting writes to memory while its
-    /// device hangs.
+    /// device hangs. The wait is a probe of the [#syncTimes].
     public void touchAndSync() {
         touch();
         try {
             if (isOnline()) {
+                long startNanos = Clock.system().monotonicNanos();
                 AtomicFile.force(disk, touchedFile());
+                syncTimes.addProbe(Clock.system().monotonicNanos() - startNanos);
             }
         } catch (UncheckedIOException e) {
             LOGGER.atDebug().addKeyValue("directory", root).setCause(e).log("failed to sync");

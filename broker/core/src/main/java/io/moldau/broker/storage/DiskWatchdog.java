@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
 /// [DiskProbe]. Time is counted in intervals of this thread, so a pause of the whole process is not
 /// attributed to a disk.
 ///
-/// Every few seconds it also syncs the small write. A working disk can take seconds for that, so
-/// only the time after a grace period counts.
+/// Every few seconds, and when the directory's sync times need it, it also syncs the small write. A
+/// working disk can take seconds for that, so only the time after a grace period counts.
 public final class DiskWatchdog implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskWatchdog.class);
     private static final long INTERVAL_MS = DiskProbe.INTERVAL_MS;
@@ -40,7 +40,7 @@ public final class DiskWatchdog implements AutoCloseable {
     private final BooleanSupplier writesProbes;
     private final Map<Shard, ShardSampler> samplers = new LinkedHashMap<>();
     private final List<DiskProbe> writeProbes = new ArrayList<>();
-    private final List<DiskProbe> syncProbes = new ArrayList<>();
+    private final Map<DataDir, DiskProbe> syncProbes = new LinkedHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final ScheduledExecutorService timer = DaemonThreads.scheduler("disk-watchdog");
     private final ExecutorService writers =
@@ -78,7 +78,9 @@ public final class DiskWatchdog implements AutoCloseable {
         }
         for (var directory : directories) {
             writeProbes.add(new DiskProbe(directory, writers, directory::touch, 0));
-            syncProbes.add(new DiskProbe(directory, writers, directory::touchAndSync, syncGraceMs));
+            syncProbes.put(
+                    directory,
+                    new DiskProbe(directory, writers, directory::touchAndSync, syncGraceMs));
             shardWaits.put(
                     directory,
                     shardsOf.apply(directory).stream()
@@ -135,9 +137,13 @@ public final class DiskWatchdog implements AutoCloseable {
                         .filter(Objects::nonNull)
                         .findFirst()
                         .orElse(queued);
-        if (intervals % INTERVALS_PER_SYNC == 0 && writesProbes.getAsBoolean()) {
-            syncProbes.forEach(DiskProbe::send);
-        }
+        boolean isSyncDue = intervals % INTERVALS_PER_SYNC == 0 && writesProbes.getAsBoolean();
+        syncProbes.forEach((directory, probe) -> {
+            directory.syncTimes().advance(INTERVAL_MS);
+            if (isSyncDue || directory.syncTimes().needsProbe()) {
+                probe.send();
+            }
+        });
         if (intervals++ % INTERVALS_PER_WRITE == 0 && writesProbes.getAsBoolean()) {
             writeProbes.forEach(DiskProbe::send);
         }

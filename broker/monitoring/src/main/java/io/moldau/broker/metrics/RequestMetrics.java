@@ -3,7 +3,6 @@ package io.moldau.broker.metrics;
 import io.moldau.broker.traffic.DurationStats;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.broker.traffic.RequestTimes.ApiStats;
-import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.Exemplars;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
@@ -126,19 +125,7 @@ public final class RequestMetrics extends MetricSource {
 
     private static HistogramSnapshot histogram(Map<ApiKeys, DurationStats> times) {
         List<HistogramDataPointSnapshot> points = new ArrayList<>();
-        times.forEach((api, total) -> {
-            var upperBounds = new double[total.counts().length];
-            for (int i = 0; i < upperBounds.length; i++) {
-                upperBounds[i] = DurationStats.upperBoundSeconds(i);
-            }
-            points.add(
-                    new HistogramDataPointSnapshot(
-                            ClassicHistogramBuckets.of(upperBounds, total.counts()),
-                            total.sumSeconds(),
-                            labels(api.name),
-                            Exemplars.EMPTY,
-                            0));
-        });
+        times.forEach((api, total) -> points.add(HistogramPoints.of(total, labels(api.name))));
         return new HistogramSnapshot(
                 new MetricMetadata(
                         "moldau_request_seconds",

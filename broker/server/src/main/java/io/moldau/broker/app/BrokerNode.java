@@ -434,13 +434,16 @@ public final class BrokerNode implements AutoCloseable {
             ClientSecurity authentication,
             MetadataAccess metadata,
             StartPlan plan) {
+        var interNodePort = new InterNodePortView(plan.peers().policy(), membership::link, clock);
         return new SecuritySubsystem(
                 node,
                 authentication,
                 new AuthorizationSetup(
                         node.settings(), quorum, metadata, accessPlugins.authorizer(), clock),
-                new InterNodePortView(plan.peers().policy(), membership::link, clock),
-                audit.auditor());
+                interNodePort,
+                audit.auditor(),
+                new NodeCheck(
+                        node, interNodePort, storage.replicaManager().logManager().directories()));
     }
 
     /// Registers the node and its bound listeners with the controller.

@@ -114,7 +114,8 @@ final class ClusterServices implements Subsystem, AutoCloseable {
                 new HealthSettings(
                         config.getLong(ClusterSettings.BROKER_STALL_TIMEOUT_MS),
                         config.getLong(ClusterSettings.BROKER_SLOW_THRESHOLD_MS),
-                        config.getLong(ClusterSettings.BROKER_RECOVERY_TIME_MS)));
+                        config.getLong(ClusterSettings.BROKER_RECOVERY_TIME_MS),
+                        config.getLong(ClusterSettings.BROKER_SLOW_SYNC_THRESHOLD_MS)));
     }
 
     /// Enables replication with other nodes, and serves their sessions while this node is the
@@ -198,7 +199,12 @@ final class ClusterServices implements Subsystem, AutoCloseable {
                         channels,
                         controller,
                         registration,
-                        new LocalBroker(quorum::image, replicaManager, server, memory),
+                        new LocalBroker(
+                                quorum::image,
+                                replicaManager,
+                                server,
+                                memory,
+                                config.metadataDir()),
                         config.getLong(ClusterSettings.BROKER_SESSION_TIMEOUT_MS),
                         reason -> {
                             rejected.completeExceptionally(

@@ -11,6 +11,7 @@ import io.moldau.metadata.NodeMemory;
 import io.moldau.metadata.PartitionId;
 import io.moldau.quorum.controller.ProgressReport;
 import io.moldau.quorum.session.LocalNode;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,9 @@ final class LocalBroker implements LocalNode {
     /// The lowest value of `broker.slow.threshold.ms`.
     private static final long REPORTED_STALL_MS_MIN = 300;
 
+    /// The lowest value of `broker.slow.sync.threshold.ms`.
+    private static final long REPORTED_SYNC_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
+
     /// After this stall of all data directories, the threads that serve the sockets are considered
     /// blocked.
     private static final long BLOCKED_MS = 1_000;
@@ -41,6 +45,7 @@ final class LocalBroker implements LocalNode {
     private final SocketServer server;
     private final ClusterMemory memory;
     private final List<DataDir> directories;
+    private final Path metadataDir;
     private @Nullable Set<PartitionId> remaining;
     private long lostRolesNanos;
     private boolean suspended;
@@ -49,7 +54,9 @@ final class LocalBroker implements LocalNode {
             Supplier<ClusterImage> image,
             ReplicaManager replicaManager,
             SocketServer server,
-            ClusterMemory memory) {
+            ClusterMemory memory,
+            Path metadataDir) {
+        this.metadataDir = metadataDir;
         this.memory = memory;
         this.image = image;
         this.replicaManager = replicaManager;
@@ -75,7 +82,8 @@ final class LocalBroker implements LocalNode {
     @Override
     public List<ProgressReport.Directory> directories() {
         return directories.stream()
-                .filter(directory -> isLow(directory) || isStalled(directory))
+                .filter(directory ->
+                        isLow(directory) || isStalled(directory) || maySyncSlowly(directory))
                 .map(directory ->
                         new ProgressReport.Directory(
                                 directory.root().toString(),
@@ -83,6 +91,28 @@ final class LocalBroker implements LocalNode {
                                 isLow(directory),
                                 directories.size() == 1 ? null : partitionsAffectedBy(directory)))
                 .toList();
+    }
+
+    @Override
+    public List<ProgressReport.SyncTime> syncTimes() {
+        var times = new ArrayList<ProgressReport.SyncTime>();
+        for (var directory : directories) {
+            var median = directory.syncTimes().median();
+            if (median != null) {
+                times.add(
+                        new ProgressReport.SyncTime(
+                                directory.root().toString(),
+                                TimeUnit.NANOSECONDS.toMicros(median.nanos()),
+                                median.isAwaited(),
+                                metadataDir.startsWith(directory.root())));
+            }
+        }
+        return times;
+    }
+
+    private static boolean maySyncSlowly(DataDir directory) {
+        var median = directory.syncTimes().median();
+        return median != null && median.nanos() >= REPORTED_SYNC_NANOS_MIN;
     }
 
     private static boolean isLow(DataDir directory) {

@@ -9,13 +9,22 @@ import io.moldau.broker.app.check.DataLocation;
 import io.moldau.broker.app.check.FileDescriptors;
 import io.moldau.broker.app.check.PortChecks;
 import io.moldau.broker.app.directory.UncleanShutdownDetector;
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.disk.SyncTimes;
 import io.moldau.log.batch.Codecs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// This node's part of `moldau cluster check`.
-record NodeCheck(NodeContext node, InterNodePortView interNodePort) {
+///
+/// @param directories the log directories
+record NodeCheck(NodeContext node, InterNodePortView interNodePort, List<DataDir> directories) {
+    private static final long MEASURE_TIMEOUT_MS = 2_000;
+
     private static final long DESCRIPTORS_REQUIRED = 4_096;
 
     /// From this limit on, a node keeps its maximum number of segment files open.
@@ -34,7 +43,26 @@ record NodeCheck(NodeContext node, InterNodePortView interNodePort) {
             findings.add(DataLocation.check(config.metadataDir()));
         }
         findings.addAll(codecs());
-        return new NodeFindings(machine(), node.clock().wallMs(), findings);
+        var syncMs = slowestSyncMs();
+        return new NodeFindings(machine(), node.clock().wallMs(), syncMs, findings);
+    }
+
+    /// Returns the sync time of the slowest directory, or null if that of any is unknown.
+    private @Nullable Double slowestSyncMs() {
+        var times = directories.stream().filter(DataDir::isOnline).map(DataDir::syncTimes).toList();
+        CompletableFuture.allOf(
+                        times.stream().map(SyncTimes::measure).toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, MEASURE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .join();
+        Double slowestMs = null;
+        for (var each : times) {
+            var median = each.median();
+            if (median == null) {
+                return null;
+            }
+            slowestMs = slowestMs == null ? median.ms() : Math.max(slowestMs, median.ms());
+        }
+        return slowestMs;
     }
 
     /// @param used negative if it is unknown

@@ -18,7 +18,8 @@ record SecuritySubsystem(
         ClientSecurity authentication,
         AuthorizationSetup authorization,
         InterNodePortView interNodePort,
-        Auditor auditor)
+        Auditor auditor,
+        NodeCheck check)
         implements Subsystem {
 
     @Override
@@ -43,8 +44,7 @@ record SecuritySubsystem(
     public List<Route> routes() {
         return List.of(
                 DiagnosticPages.adminUsers(() -> node.quorum().image().users().values()),
-                DiagnosticPages.nodeChecks(
-                        node.nodeId(), () -> List.of(new NodeCheck(node, interNodePort).report())),
+                DiagnosticPages.nodeChecks(node.nodeId(), () -> List.of(check.report())),
                 DiagnosticPages.denials(node.nodeId(), authorization.denials()));
     }
 }

@@ -291,7 +291,7 @@ class StalledDiskTest {
             node.storage().mover().move(moved, target.root()).get();
             await().atMost(TIMEOUT)
                     .until(() -> !replicas.partition(moved).shard().equals(formerShard));
-            var broker = new LocalBroker(node::image, replicas, null, null);
+            var broker = new LocalBroker(node::image, replicas, null, null, source.root());
 
             // when
             try (var _ = new HungDisk(node, source)) {

@@ -19,7 +19,20 @@ class CheckClusterCommandTest {
             assertThat(result.text())
                     .containsPattern("failed +voters .*one voter.*\n +Remedy: Run three nodes")
                     .containsPattern("ok +codecs +1 ")
+                    .containsPattern("syncs +- +A sync takes [0-9.]+ ms on node 1")
                     .doesNotContain("unchecked");
+        }
+    }
+
+    @Test
+    void theUpgradeStatusMeasuresTheSyncsOfAnIdleNode(@TempDir Path data) {
+        try (var node = TestNodes.standalone(data)) {
+            var command = "cluster upgrade status -b " + node.bootstrap();
+
+            assertThat(CommandResult.of(command).assertSuccess())
+                    .containsPattern("SYNC-MS\n +1 +[0-9]+ +[0-9]+ +[0-9]+[.][0-9]+\n");
+            assertThat(CommandResult.of(command + " --format json").assertSuccess())
+                    .containsPattern("\"syncMs\": ?[0-9]+[.][0-9]+");
         }
     }
 }

@@ -315,7 +315,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
                         broker != null && broker.rejectsProducers(),
                         null);
         return new ProgressReport(
-                nowMs(), (long) (metadataStalledMs * clockRate), List.of(directory));
+                nowMs(), (long) (metadataStalledMs * clockRate), List.of(directory), List.of());
     }
 
     /// Ends the occasional long syncs that every disk otherwise has.

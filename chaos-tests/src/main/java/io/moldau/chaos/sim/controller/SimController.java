@@ -86,7 +86,8 @@ public final class SimController {
         return new HealthSettings(
                 defaults.stallTimeoutMs() * sessionTimeoutMs / defaultMs,
                 defaults.slowThresholdMs() * sessionTimeoutMs / defaultMs,
-                defaults.recoveryMs() * sessionTimeoutMs / defaultMs / 2);
+                defaults.recoveryMs() * sessionTimeoutMs / defaultMs / 2,
+                defaults.slowSyncMs());
     }
 
     public void addNode(ControlledNode node) {

@@ -75,6 +75,7 @@ public final class ClusterModel {
     /// @param full whether produce requests are rejected for lack of space
     /// @param totalBytes the used and the free bytes, without those that the file system reserves
     /// @param minFreeBytes the free space below which the disk is full
+    /// @param syncMs the median duration of the recent syncs; null if there were none
     public record Disk(
             String directory,
             boolean online,
@@ -82,7 +83,8 @@ public final class ClusterModel {
             @Nullable Long totalBytes,
             long freeBytes,
             long minFreeBytes,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            @Nullable Double syncMs) {}
 
     /// The latencies are null without requests. That of a fetch includes its wait for new records.
     public record Traffic(

@@ -35,6 +35,7 @@ public record Finding(
         ADMIN_PORT,
         DESCRIPTORS,
         STORAGE,
+        SYNCS,
         CODECS,
         CLOCKS,
         BACKUPS;

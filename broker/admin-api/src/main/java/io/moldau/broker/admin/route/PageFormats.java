@@ -41,7 +41,9 @@ public final class PageFormats {
             new TsvFormat<>(Finding.class, "status check node message remedy", Map.of());
     public static final TsvFormat<NodeFindings> NODE_CHECKS =
             new TsvFormat<>(
-                    NodeFindings.class, "machine nowMs status check message remedy", Map.of());
+                    NodeFindings.class,
+                    "machine nowMs status check message remedy syncMs",
+                    Map.of());
     public static final TsvFormat<Client> CLIENTS =
             new TsvFormat<>(
                     Client.class,

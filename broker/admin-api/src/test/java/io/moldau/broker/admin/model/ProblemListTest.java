@@ -13,7 +13,8 @@ class ProblemListTest {
     private final ProblemList problems = new ProblemList();
 
     private static Disk disk(boolean online, boolean full, long freeBytes) {
-        return new Disk("/data", online, full, null, freeBytes, 1_000, "The disk has failed.");
+        return new Disk(
+                "/data", online, full, null, freeBytes, 1_000, "The disk has failed.", null);
     }
 
     private static GroupSummary group(int members, double lagSeconds) {

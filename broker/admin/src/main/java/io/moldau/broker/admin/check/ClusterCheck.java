@@ -47,6 +47,7 @@ public record ClusterCheck(ApiCall call, QuorumStatus quorum, BrokerConfig confi
                     Check.ADMIN_PORT,
                     Check.DESCRIPTORS,
                     Check.STORAGE,
+                    Check.SYNCS,
                     Check.CODECS,
                     Check.CLOCKS);
 
@@ -149,6 +150,7 @@ public record ClusterCheck(ApiCall call, QuorumStatus quorum, BrokerConfig confi
         if (!reports.byNode().isEmpty()) {
             findings.add(machines(reports.byNode()));
         }
+        findings.addAll(SyncCheck.compare(reports.byNode()));
         // A second request, because the first one may have opened connections and loaded classes.
         var offsets = NodeResults.collect(reports.byNode().keySet(), this::clockOffset);
         if (!offsets.byNode().isEmpty()) {

@@ -118,7 +118,8 @@ public final class NodeReporter {
                 totalBytes(directory),
                 stats.freeBytes(),
                 stats.minFreeBytes(),
-                stats.problem().isEmpty() ? null : stats.problem());
+                stats.problem().isEmpty() ? null : stats.problem(),
+                stats.syncMedian() == null ? null : stats.syncMedian().ms());
     }
 
     private static @Nullable Long totalBytes(DataDir directory) {

@@ -135,6 +135,15 @@ public final class ClusterSettings {
                                     + " counts as a delay. A node or data directory is impaired if"
                                     + " delays fill 60 % of three times broker.stall.timeout.ms.")
                     .withValidator(Range.atLeast(300));
+    public static final Setting BROKER_SLOW_SYNC_THRESHOLD_MS =
+            ofLong(
+                            "broker.slow.sync.threshold.ms",
+                            20,
+                            "The shortest median time of syncs that counts as slow. A log directory is"
+                                    + " impaired if, for three times broker.stall.timeout.ms, its syncs"
+                                    + " take this long and four times as long as those of half of the"
+                                    + " nodes.")
+                    .withValidator(Range.atLeast(20));
     public static final Setting BROKER_RECOVERY_TIME_MS =
             ofLong(
                             "broker.recovery.time.ms",
@@ -269,6 +278,7 @@ public final class ClusterSettings {
                     QUORUM_STALL_TIMEOUT_MS,
                     BROKER_STALL_TIMEOUT_MS,
                     BROKER_SLOW_THRESHOLD_MS,
+                    BROKER_SLOW_SYNC_THRESHOLD_MS,
                     BROKER_RECOVERY_TIME_MS,
                     QUORUM_VOTER_REPLACE_AFTER_MS,
                     UNCLEAN_RECOVERY_TIMEOUT_MS,

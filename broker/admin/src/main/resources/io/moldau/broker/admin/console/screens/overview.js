@@ -53,7 +53,7 @@ function health(problems) {
 }
 
 /** @param {Api.Disk} disk */
-function diskUsage({ directory, online, full, totalBytes, freeBytes, minFreeBytes }) {
+function diskUsage({ directory, online, full, totalBytes, freeBytes, minFreeBytes, syncMs }) {
   const tone = freeBytes < 2 * minFreeBytes ? "warning" : "info";
   const state = online ? `${bytes(freeBytes)} free` : badge("Offline", "critical");
   return div(
@@ -64,6 +64,7 @@ function diskUsage({ directory, online, full, totalBytes, freeBytes, minFreeByte
       span("nowrap", full && badge("Full", "critical"), " ", state),
     ),
     online && totalBytes !== null && meter(1 - freeBytes / totalBytes, full ? "critical" : tone),
+    online && div("disk-label", span("muted", "Sync time"), span("nowrap", duration(syncMs))),
   );
 }
 
