@@ -21,6 +21,17 @@ public interface Disk {
     ///   missing
     FileChannel open(Path file);
 
+    /// Like [#open], but bypasses the page cache if the file system can. Positions, lengths and the
+    /// addresses of buffers must be multiples of 4 KiB.
+    default FileChannel openUncached(Path file) {
+        return open(file);
+    }
+
+    /// Returns true if the directory's file system has no disk, so that a sync costs nothing.
+    default boolean isInMemory(Path directory) {
+        return false;
+    }
+
     /// Loads a range of an open file into the page cache, if the disk has one, and waits for it.
     default void prefetch(FileChannel file, long position, long bytes) {}
 

@@ -88,6 +88,16 @@ public final class PinnedDisk implements Disk {
     }
 
     @Override
+    public FileChannel openUncached(Path file) {
+        return openVerified(() -> disk.openUncached(file));
+    }
+
+    @Override
+    public boolean isInMemory(Path directory) {
+        return disk.isInMemory(directory);
+    }
+
+    @Override
     public void prefetch(FileChannel file, long position, long bytes) {
         disk.prefetch(file, position, bytes);
     }

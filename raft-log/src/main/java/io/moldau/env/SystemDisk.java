@@ -11,6 +11,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 enum SystemDisk implements Disk {
     INSTANCE;
 
+    private static final int DIRECT_ALIGNMENT_BYTES = 4096;
     private static final long WRITE_BACK_BYTES = 1L << 20;
 
     /// How far [#writeBack] follows the appends that arrive meanwhile.
@@ -35,6 +37,29 @@ enum SystemDisk implements Disk {
     @Override
     public FileChannel open(Path file) {
         return unchecked(() -> FileChannel.open(file, READ, WRITE));
+    }
+
+    /// The option is looked up by name, because the compiler warns about any use of its class.
+    @Override
+    public FileChannel openUncached(Path file) {
+        try {
+            if (DIRECT_ALIGNMENT_BYTES % Files.getFileStore(file).getBlockSize() != 0) {
+                return open(file);
+            }
+            var direct = Class.forName("com.sun.nio.file.ExtendedOpenOption").getField("DIRECT");
+            return FileChannel.open(file, READ, WRITE, (OpenOption) direct.get(null));
+        } catch (IOException | ReflectiveOperationException | UnsupportedOperationException _) {
+            return open(file);
+        }
+    }
+
+    @Override
+    public boolean isInMemory(Path directory) {
+        try {
+            return Files.getFileStore(directory).type().equals("tmpfs");
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /// Transfers the range to the null device, which reads its pages without copying them.

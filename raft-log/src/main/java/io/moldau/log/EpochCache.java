@@ -38,6 +38,8 @@ public final class EpochCache {
     /// True if the file may contain an epoch whose records were truncated.
     private boolean hasRemovedEpochs;
 
+    private int removals;
+
     private LongSupplier logEnd = () -> Long.MAX_VALUE;
 
     /// The offset from which epochs rebuilt from the records may be wrong.
@@ -260,9 +262,16 @@ public final class EpochCache {
         dirty = false;
         unsynced = true;
         if (hasRemovedEpochs) {
+            removals++;
             deferredOps.runPending();
             hasRemovedEpochs = false;
         }
+    }
+
+    /// Counts the stored changes that have removed epochs. Until the file is fsynced, a crash can
+    /// restore those epochs, and recovery then truncates the records that have replaced them.
+    int removals() {
+        return removals;
     }
 
     /// Writes the file even if the cache has not changed.

@@ -25,6 +25,7 @@ public final class FlushState {
     private final LogContext context;
     private final Path directory;
     private final DeferredFileOps deferredOps;
+    final LogJournaling journaling;
     private volatile long recoveryPoint;
     private volatile UncheckedIOException failure;
     private volatile boolean abandoned;
@@ -38,22 +39,18 @@ public final class FlushState {
     private volatile boolean topicIdSynced;
     private boolean inProgress;
 
-    /// @param clean whether all existing files and their directory entries are durable
-    FlushState(
-            LogContext context,
-            Path directory,
-            DeferredFileOps deferredOps,
-            long recoveryPoint,
-            boolean clean) {
-        this.deferredOps = deferredOps;
-        this.needsDirectorySync = !clean; // The previous process may not have synced the directory.
+    FlushState(LogContext context, LoadedLog loaded, LogBounds bounds) {
+        this.deferredOps = loaded.segments().deferredOps();
+        // The previous process may not have synced the directory.
+        this.needsDirectorySync = !loaded.clean();
         this.context = context;
-        this.directory = directory;
-        this.recoveryPoint = recoveryPoint;
+        this.directory = loaded.directory();
+        this.recoveryPoint = Math.min(loaded.recoveryPoint(), loaded.logEndOffset());
+        this.journaling = new LogJournaling(context.journal(), loaded, bounds, e -> failure = e);
         this.lastFlushMs = context.clock().monotonicMs();
     }
 
-    /// Returns the offset below which all records are durable. Thread-safe.
+    /// Returns the offset below which all records are synced in their segments. Thread-safe.
     long recoveryPoint() {
         return recoveryPoint;
     }
@@ -82,11 +79,15 @@ public final class FlushState {
         if (unflushedRecords == 0 || inProgress) {
             return false;
         }
-        return unflushedRecords >= config.flushMessages()
-                || (config.flushMs() != Long.MAX_VALUE
-                        && context.clock().monotonicMs() - lastFlushMs >= config.flushMs())
+        return (config.writeCaching() && isDueBySettings(config, unflushedRecords))
                 || exceedsUnflushedLimit()
                 || (!segments.isEmpty() && segments.last().baseOffset() > recoveryPoint);
+    }
+
+    private boolean isDueBySettings(LogConfig config, long unflushedRecords) {
+        return unflushedRecords >= config.flushMessages()
+                || (config.flushMs() != Long.MAX_VALUE
+                        && context.clock().monotonicMs() - lastFlushMs >= config.flushMs());
     }
 
     /// Returns true if recovering the unflushed bytes after a process kill would take too long.
@@ -94,7 +95,9 @@ public final class FlushState {
         return unflushedBytes >= UNFLUSHED_BYTES_MAX;
     }
 
+    /// Must be called before the files change. Blocks.
     void onTruncation(long offset) {
+        journaling.beforeTruncation(offset);
         truncations++;
         recoveryPoint = Math.min(recoveryPoint, offset);
     }
@@ -151,11 +154,13 @@ public final class FlushState {
     /// Ignores flush failures from now on, because the log is being released or deleted.
     void abandon() {
         abandoned = true;
+        journaling.release();
     }
 
     /// @param epochsFile the leader epoch checkpoint to fsync with the records; null if it is
     ///   already durable
-    Ticket begin(LogSegments segments, long endOffset, @Nullable Path epochsFile) {
+    Ticket begin(
+            LogConfig config, LogSegments segments, long endOffset, @Nullable Path epochsFile) {
         Invariant.check(
                 recoveryPoint <= endOffset,
                 "recovery point %s exceeds the log end offset %s",
@@ -192,7 +197,8 @@ public final class FlushState {
                         truncations,
                         needsDirectorySync,
                         epochsFile,
-                        inFlightBytes >= LARGE_FLUSH_BYTES);
+                        inFlightBytes,
+                        journaling.beginFlush(!config.writeCaching() && !closing));
         needsDirectorySync = false;
         return ticket;
     }
@@ -216,6 +222,7 @@ public final class FlushState {
                     ticket.endOffset,
                     logEndOffset);
             recoveryPoint = Math.max(recoveryPoint, ticket.endOffset);
+            journaling.completeFlush(ticket.journal);
             context.offsetChanges().onChanged();
         }
         flushedSinceIndexCheckpoint += inFlightBytes;
@@ -235,7 +242,8 @@ public final class FlushState {
             int truncations,
             boolean needsDirectorySync,
             @Nullable Path epochsFile,
-            boolean isLarge)
+            long bytes,
+            LogJournaling.Flush journal)
             implements FlushTicket {
         /// Returns what remains of this flush after a sync of the file system. That does not report
         /// an earlier write error that another process has seen, so the records are still synced.
@@ -244,7 +252,7 @@ public final class FlushState {
             boolean hasRecords = endOffset > state.recoveryPoint;
             var records =
                     files.stream().filter(file -> hasRecords && !file.isRebuildable()).toList();
-            return new Ticket(state, records, endOffset, truncations, false, null, isLarge);
+            return new Ticket(state, records, endOffset, truncations, false, null, bytes, journal);
         }
 
         @Override
@@ -254,7 +262,7 @@ public final class FlushState {
 
         @Override
         public void syncInBackground() {
-            sync(isLarge);
+            sync(bytes >= LARGE_FLUSH_BYTES);
         }
 
         private void sync(boolean isGradual) {
@@ -270,7 +278,8 @@ public final class FlushState {
                 if (epochsFile != null) {
                     state.syncUnlessAbandoned(epochsFile);
                 }
-                if (needsDirectorySync || epochsFile != null) {
+                boolean hasNewMarker = !state.abandoned && journal.moveMarker();
+                if (needsDirectorySync || epochsFile != null || hasNewMarker) {
                     state.context.disk().syncDirectory(state.directory);
                 }
                 state.context.syncRoot().run();
@@ -289,7 +298,7 @@ public final class FlushState {
 
         private void syncFile(PooledFile file, boolean isGradual) {
             try {
-                file.force(isGradual);
+                journal.force(file, isGradual);
             } catch (UncheckedIOException e) {
                 // Meanwhile, retention may have deleted the segment, or a read that found
                 // corruption its indexes.

@@ -11,6 +11,9 @@ public interface FlushTicket {
     ///   considered durable
     void sync();
 
+    /// Returns the bytes that were appended since the previous flush.
+    long bytes();
+
     /// Like [#sync()], if nothing waits for it. It takes longer, and delays appends less.
     void syncInBackground();
 }

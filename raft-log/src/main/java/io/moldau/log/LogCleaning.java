@@ -254,6 +254,7 @@ public final class LogCleaning {
         if (job.expiration().expiredUpTo() > expiredUpTo()) {
             setExpiredUpTo(job.expiration().expiredUpTo());
         }
+        flushes.journaling.beforeReplacement(segments.all().subList(first, first + group.size()));
         SegmentSwap.replace(
                 context,
                 loaded.directory(),

@@ -2,6 +2,7 @@ package io.moldau.log;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
+import io.moldau.log.journal.Journal;
 import io.moldau.log.producer.ProducerMemory;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.FilePool;
@@ -28,6 +29,7 @@ public record LogContext(
         Disk disk,
         FilePool files,
         AsyncFileDeleter fileDeleter,
+        Journal journal,
         Clock clock,
         Runnable checkpoint,
         ObjLongConsumer<TopicPartition> checkpointIfAbove,

@@ -1,6 +1,7 @@
 package io.moldau.log;
 
 import io.moldau.log.batch.BatchLayout;
+import io.moldau.log.journal.JournalFormat;
 import io.moldau.log.layout.ExpiredOffsetFile;
 import io.moldau.log.layout.VerifiedFile;
 import io.moldau.log.segment.AsyncFileDeleter;
@@ -150,6 +151,9 @@ public final class LogLoader {
                     context.disk().delete(directory.resolve(name));
                 }
                 continue;
+            }
+            if (JournalFormat.isMarker(name)) { // The journal no longer has entries for it.
+                context.disk().delete(directory.resolve(name));
             }
             long checked = SegmentNames.parse(name, SegmentNames.TRANSACTION_CHECKSUMS);
             if (checked >= 0 && !hasSegment(checked)) { // Kafka or an earlier version deleted it.

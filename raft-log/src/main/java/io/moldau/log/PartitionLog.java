@@ -67,13 +67,7 @@ public final class PartitionLog {
                         segments.sizeBytes(),
                         context.offsetChanges());
         epochs.setLogEndSupplier(bounds::endOffset);
-        this.flushes =
-                new FlushState(
-                        context,
-                        directory,
-                        segments.deferredOps(),
-                        Math.min(loaded.recoveryPoint(), loaded.logEndOffset()),
-                        loaded.clean());
+        this.flushes = new FlushState(context, loaded, bounds);
         this.cleaning = new LogCleaning(context, loaded, bounds, flushes, positions);
         this.prefetcher = new LogPrefetcher(context, loaded, bounds, cleaning);
         this.scrubber =
@@ -116,7 +110,7 @@ public final class PartitionLog {
     /// leader epoch are written into the buffer; its position and limit do not change.
     ///
     /// On return the records are readable but not durable: they survive a process kill, but survive
-    /// a machine crash only after a flush.
+    /// a machine crash only below [#durableEndOffset()].
     ///
     /// @param records a direct or heap buffer
     /// @param leaderEpoch the epoch of the current leader; never lower than that of the previous
@@ -315,14 +309,19 @@ public final class PartitionLog {
         return segments.count();
     }
 
-    /// Returns the offset below which all records are durable. Thread-safe.
+    /// Returns the offset below which all records are synced in their segments. Thread-safe.
     public long recoveryPoint() {
         return flushes.recoveryPoint();
     }
 
-    /// Returns the offset below which all records survive a power failure. Thread-safe.
+    /// Returns the offset below which all records survive a power failure, in their segments or in
+    /// the journal. Thread-safe.
     public long durableEndOffset() {
-        return flushes.recoveryPoint();
+        return Math.max(flushes.recoveryPoint(), flushes.journaling.endOffset());
+    }
+
+    public LogJournaling journaling() {
+        return flushes.journaling;
     }
 
     /// Returns the epoch of the last append or [#startEpoch], or -1 for an empty log.
@@ -459,9 +458,9 @@ public final class PartitionLog {
         return bounds.endOffset() - flushes.recoveryPoint();
     }
 
-    /// Returns true if `flush.messages` or `flush.ms` requires a flush, or if recovery would be
-    /// slow because a rolled segment or many bytes are unflushed. Returns false while a flush is in
-    /// progress.
+    /// Returns true if `flush.messages` or `flush.ms` requires a flush of cached writes, or if
+    /// recovery would be slow because a rolled segment or many bytes are unflushed. Returns false
+    /// while a flush is in progress.
     public boolean flushDue() {
         return flushes.isDue(config, segments, unflushedRecords());
     }
@@ -469,7 +468,7 @@ public final class PartitionLog {
     /// Begins a flush of all records appended so far.
     public FlushTicket beginFlush() {
         appender.writePendingAborts();
-        return flushes.begin(segments, bounds.endOffset(), epochs.takeUnsynced());
+        return flushes.begin(config, segments, bounds.endOffset(), epochs.takeUnsynced());
     }
 
     /// Completes a flush after [FlushTicket#sync()] has returned. Returns the new recovery point.

@@ -18,7 +18,14 @@ class ClockJumpTest {
             new LogFixture(
                     Path.of("/data"),
                     new SimDisk(1),
-                    LogConfig.of(Map.of("flush.ms", "1000", "file.delete.delay.ms", "1000")));
+                    LogConfig.of(
+                            Map.of(
+                                    "write.caching",
+                                    "true",
+                                    "flush.ms",
+                                    "1000",
+                                    "file.delete.delay.ms",
+                                    "1000")));
 
     @AfterEach
     void close() {

@@ -95,7 +95,7 @@ class LogDurabilityTest {
 
         // then
         assertThat(fixture.log.logEndOffset()).isEqualTo(2);
-        assertThat(fixture.log.recoveryPoint()).isZero();
+        assertThat(fixture.log.recoveryPoint()).as("flushed by the recovery").isEqualTo(2);
     }
 
     @Test

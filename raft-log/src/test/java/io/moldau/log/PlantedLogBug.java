@@ -68,7 +68,8 @@ enum PlantedLogBug {
                     old.state().truncations(),
                     old.needsDirectorySync(),
                     old.epochsFile(),
-                    false);
+                    old.bytes(),
+                    old.journal());
         }
     };
 

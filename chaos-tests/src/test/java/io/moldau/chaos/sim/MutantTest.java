@@ -7,6 +7,9 @@ import io.moldau.broker.replication.ReplicationMutant;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
+import io.moldau.env.Disk;
+import io.moldau.env.sim.SimDisk;
+import io.moldau.testing.PlantedJournalBug;
 import io.moldau.testing.Tier;
 import java.util.EnumSet;
 import java.util.function.Predicate;
@@ -24,6 +27,24 @@ class MutantTest {
     @EnumSource(mode = Mode.EXCLUDE, names = "IGNORES_NODE_EPOCHS") // In NamedScenarioTest.
     void detectsReplicationMutant(ReplicationMutant mutant) {
         assertDetected(mutant, _ -> true);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void detectsJournalMutant(PlantedJournalBug bug) {
+        var mutant =
+                new MutationHooks() {
+                    @Override
+                    public Disk disk(SimDisk disk) {
+                        return bug.plant(disk);
+                    }
+
+                    @Override
+                    public String toString() {
+                        return bug.name();
+                    }
+                };
+        assertDetected(mutant, Scenario::flushesBeforeAck);
     }
 
     @ParameterizedTest

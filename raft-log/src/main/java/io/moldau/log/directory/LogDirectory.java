@@ -10,6 +10,7 @@ import io.moldau.log.LogContext;
 import io.moldau.log.OffsetChanges;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.SyncFailure;
+import io.moldau.log.journal.Journal;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.ScrubPosition;
 import io.moldau.log.layout.StrayLog;
@@ -32,8 +33,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/// One directory of `log.dirs`, with its lock, clean shutdown marker, checkpoints and bounded pool
-/// of open files. Thread-safe.
+/// One directory of `log.dirs`, with its lock, clean shutdown marker, checkpoints, journal and
+/// bounded pool of open files. Thread-safe.
 public final class LogDirectory implements AutoCloseable {
 
     private static final int CLOSING_THREADS = 8;
@@ -45,6 +46,7 @@ public final class LogDirectory implements AutoCloseable {
     private final Disk.Lock lock;
     private final FilePool files;
     private final AsyncFileDeleter fileDeleter;
+    private final Journal journal;
     final LogContext context;
     private final boolean cleanShutdown;
     final DirectoryCheckpoints checkpoints;
@@ -75,6 +77,8 @@ public final class LogDirectory implements AutoCloseable {
         this.lock = lock;
         this.files = new FilePool(maxOpenFiles, directory -> SyncFailure.mark(disk, directory));
         this.fileDeleter = new AsyncFileDeleter(disk, clock);
+        this.journal =
+                new Journal(disk, root, clock, files, task -> backgroundExecutor.execute(task));
         this.cleanShutdown = CleanShutdown.hasMarker(disk, root);
         this.checkpoints = new DirectoryCheckpoints(disk, root);
         this.scrubPosition = ScrubPosition.read(disk, root);
@@ -85,6 +89,7 @@ public final class LogDirectory implements AutoCloseable {
                         disk,
                         files,
                         fileDeleter,
+                        journal,
                         clock,
                         this::checkpoint,
                         this::checkpointIfAbove,
@@ -124,6 +129,7 @@ public final class LogDirectory implements AutoCloseable {
             try {
                 var directory = new LogDirectory(root, disk, clock, maxOpenFiles, lock);
                 CleanShutdown.deleteMarker(disk, root); // A crash from now on is detected.
+                directory.journal.recover();
                 directory.partitionDirectories.findLeftovers(
                         directory.fileDeleter,
                         directory.truncatedCopies::onStrayFound,
@@ -162,6 +168,10 @@ public final class LogDirectory implements AutoCloseable {
 
     public Path root() {
         return root;
+    }
+
+    public Journal journal() {
+        return journal;
     }
 
     /// Returns the partition's directory, which does not exist if it has none. Does no I/O.
@@ -220,6 +230,7 @@ public final class LogDirectory implements AutoCloseable {
             if (log == null) {
                 partitionDirectories.checkNotDisappeared(partition);
                 awaitReleasedLogs(partition);
+                journal.settle(pathOf(partition));
                 log =
                         opener.open(
                                 partition,
@@ -227,10 +238,27 @@ public final class LogDirectory implements AutoCloseable {
                                 config,
                                 cleanShutdown && !abandoned.contains(partition),
                                 expectsLostRecords && !abandoned.contains(partition));
+                flushRecovered(log);
                 logs.put(partition, log);
                 offsetChanges.onChanged();
             }
             return log;
+        }
+    }
+
+    /// No checkpoint says how many of the recovered records were synced and acknowledged. Without
+    /// this flush, an only replica would hide them from consumers at first.
+    private void flushRecovered(PartitionLog log) {
+        if (log.unflushedRecords() == 0 || log.config().writeCaching()) {
+            return;
+        }
+        try {
+            var ticket = log.beginFlush();
+            ticket.sync();
+            log.completeFlush(ticket);
+        } catch (UncheckedIOException e) {
+            abandonLog(log);
+            throw e;
         }
     }
 
@@ -364,6 +392,7 @@ public final class LogDirectory implements AutoCloseable {
                 if (syncFailures.remove(partition) != null) {
                     SyncFailure.mark(disk, partitionDirectories.of(partition));
                 }
+                journal.settleBeforeRename(pathOf(partition));
                 trash.add(partition, topicId);
             }
         }
@@ -387,6 +416,7 @@ public final class LogDirectory implements AutoCloseable {
         if (syncFailures.containsKey(partition)) { // The stray may be restored later.
             SyncFailure.mark(disk, partitionDirectories.of(partition));
         }
+        journal.settleBeforeRename(pathOf(partition));
         partitionDirectories.markAsStray(partition, reason);
         syncFailures.remove(partition);
     }
@@ -397,6 +427,7 @@ public final class LogDirectory implements AutoCloseable {
             log.deferredOps().runPending();
             logs.remove(log.partition(), log);
             release(log);
+            journal.settleBeforeRename(log.directory());
             return partitionDirectories.markAsStray(log.partition(), reason);
         }
     }
@@ -456,7 +487,10 @@ public final class LogDirectory implements AutoCloseable {
 
     private Path renameForDeletion(TopicPartition partition) {
         syncFailures.remove(partition);
-        return partitionDirectories.rename(partition, PartitionDirectoryName.DELETED);
+        var directory = pathOf(partition);
+        var renamed = partitionDirectories.rename(partition, PartitionDirectoryName.DELETED);
+        journal.discard(directory);
+        return renamed;
     }
 
     /// Releases a log after a disk failure, without any I/O. The next [#openLog] recovers it,
@@ -622,6 +656,7 @@ public final class LogDirectory implements AutoCloseable {
                         && (cleanShutdown || logs.size() == partitions().size());
         try {
             clean &= CleanShutdown.closeLogs(disk, root, logs.values(), closers);
+            clean &= journal.close();
             syncFailures
                     .keySet()
                     .forEach(name -> SyncFailure.mark(disk, partitionDirectories.of(name)));
@@ -630,6 +665,7 @@ public final class LogDirectory implements AutoCloseable {
                 CleanShutdown.writeMarker(disk, root);
             }
         } finally {
+            journal.abandon();
             files.close();
             lock.close();
         }
@@ -641,6 +677,7 @@ public final class LogDirectory implements AutoCloseable {
         closed = true;
         fileDeleter.close();
         logs.values().forEach(PartitionLog::release);
+        journal.abandon();
         files.close();
         lock.close();
     }

@@ -30,6 +30,7 @@ public final class StagedLog {
                         shared.disk(),
                         shared.files(),
                         shared.fileDeleter(),
+                        shared.journal(),
                         shared.clock(),
                         () -> {},
                         (_, _) -> {},

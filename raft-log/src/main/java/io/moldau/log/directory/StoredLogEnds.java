@@ -1,6 +1,7 @@
 package io.moldau.log.directory;
 
 import io.moldau.env.Disk;
+import io.moldau.log.journal.StoredJournal;
 import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.PartitionMetadata;
@@ -10,7 +11,6 @@ import io.moldau.log.segment.SegmentNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,8 @@ import org.jspecify.annotations.NullMarked;
 public final class StoredLogEnds {
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    private record StoredLog(Path directory, long startOffset, long recoveryPoint) {}
+    private record StoredLog(
+            Path directory, long startOffset, long recoveryPoint, long journaledEnd) {}
 
     private final Disk disk;
     private final Map<LogName, StoredLog> logs = new HashMap<>();
@@ -47,6 +48,7 @@ public final class StoredLogEnds {
     private void list(Path root) {
         var starts = OffsetCheckpoint.read(disk, root.resolve(OffsetCheckpoint.LOG_STARTS));
         var flushed = OffsetCheckpoint.read(disk, root.resolve(OffsetCheckpoint.RECOVERY_POINTS));
+        var journaled = new StoredJournal(disk, root).endOffsets();
         for (var name : disk.list(root)) {
             var parsed =
                     PartitionDirectoryName.parse(name)
@@ -59,7 +61,8 @@ public final class StoredLogEnds {
                         new StoredLog(
                                 directory,
                                 starts.getOrDefault(partition, 0L),
-                                flushed.getOrDefault(partition, 0L)));
+                                flushed.getOrDefault(partition, 0L),
+                                journaled.getOrDefault(directory, 0L)));
             }
         }
     }
@@ -81,7 +84,8 @@ public final class StoredLogEnds {
                         .toArray();
         long end =
                 bases.length > 0 && limit <= log.recoveryPoint() ? limit : recoveredEnd(log, bases);
-        return OptionalLong.of(Math.min(limit, Math.max(end, log.startOffset())));
+        long floor = Math.max(log.startOffset(), log.journaledEnd());
+        return OptionalLong.of(Math.min(limit, Math.max(end, floor)));
     }
 
     /// As in recovery, the log ends at the first invalid batch or missing segment after the
@@ -95,7 +99,8 @@ public final class StoredLogEnds {
         for (int i = Math.max(first, 0); i < bases.length && bases[i] <= end; i++) {
             var file = log.directory().resolve(SegmentNames.of(bases[i], SegmentNames.LOG));
             try (var channel = disk.open(file)) {
-                var batches = new BatchScanner(sourceOf(channel), buffer, 0, channel.size(), false);
+                var batches =
+                        new BatchScanner(ByteSource.of(channel), buffer, 0, channel.size(), false);
                 while (batches.next()
                         && batches.baseOffset() >= end
                         && (batches.lastOffset() < log.recoveryPoint() || batches.verifyCrc())) {
@@ -106,20 +111,5 @@ public final class StoredLogEnds {
             }
         }
         return end;
-    }
-
-    private static ByteSource sourceOf(FileChannel channel) {
-        return (target, position) -> {
-            int start = target.position();
-            try {
-                while (target.hasRemaining()
-                        && channel.read(target, position + target.position() - start) >= 0) {
-                    // Read until the buffer is full or the file ends.
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            return target.position() - start;
-        };
     }
 }

@@ -75,7 +75,7 @@ public final class PooledFile implements ByteSource {
         return new PooledFile(disk, pool, directory, baseOffset, otherExtension, "");
     }
 
-    long baseOffset() {
+    public long baseOffset() {
         return baseOffset;
     }
 
@@ -83,7 +83,7 @@ public final class PooledFile implements ByteSource {
         return path(stateSuffix);
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
@@ -243,6 +243,15 @@ public final class PooledFile implements ByteSource {
             if (isGradual) {
                 disk.writeBack(path(), file.channel());
             }
+            force(file);
+        } finally {
+            file.release();
+        }
+    }
+
+    /// Syncs through a descriptor that the caller has [acquired][#acquire].
+    public void force(OpenFile file) {
+        try {
             progress = SYNCING; // This sync may not cover writes made from now on.
             file.channel().force(false);
             PROGRESS.compareAndSet(this, SYNCING, SYNCED);
@@ -252,8 +261,6 @@ public final class PooledFile implements ByteSource {
                 pool.onSyncFailure(directory);
             }
             throw new UncheckedIOException("cannot flush " + path(), e);
-        } finally {
-            file.release();
         }
     }
 

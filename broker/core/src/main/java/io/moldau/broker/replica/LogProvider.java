@@ -2,6 +2,7 @@ package io.moldau.broker.replica;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.shard.Shard;
 import io.moldau.env.DiskErrorType;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
@@ -43,6 +44,12 @@ public interface LogProvider {
     /// Returns the executor for tasks that block on the log's disk, which must not run on a shard
     /// thread.
     Executor flusher(TopicPartition name);
+
+    /// Returns the executor for flushes that an acknowledgement waits for. It has no other tasks.
+    Executor syncer(TopicPartition name);
+
+    /// Returns what submits the shard's appends to the journal of an open log's directory.
+    JournalBatcher journalBatcher(TopicPartition name, Shard shard);
 
     /// Returns the executor that reads ahead from the log's disk. It does not wait for flushes.
     Executor prefetcher(TopicPartition name);

@@ -6,16 +6,20 @@ import io.moldau.env.DiskErrorType;
 import io.moldau.env.Tasks;
 import io.moldau.log.FlushTicket;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.journal.Journal;
+import io.moldau.log.journal.JournalEntry;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// Flushes the log of one replica as `flush.messages` and `flush.ms` require, and tracks the offset
-/// up to which records may be acknowledged. At most one flush is in progress. Confined to the
-/// partition's shard thread; only the fsync runs on the directory's flush executor.
+/// Syncs the log of one replica as `write.caching`, `flush.messages` and `flush.ms` require, and
+/// tracks the offset up to which records may be acknowledged. Small appends are synced through the
+/// directory's journal, and others by a flush in place, of which at most one is in progress.
+/// Confined to the partition's shard thread; only the syncs run on threads of the directory.
 final class ReplicaLogFlusher {
     private static final long RETRY_BACKOFF_MS = 500;
     private static final long TIMER_MS_MAX = 86_400_000;
@@ -25,12 +29,16 @@ final class ReplicaLogFlusher {
     private final Clock clock;
     private final LogProvider logProvider;
     private final Supplier<@Nullable PartitionLog> openLog;
+    private final BooleanSupplier isDetached;
     private final Executor whenAttached;
     private final Runnable onFlushed;
     private final Consumer<RuntimeException> onFailed;
 
     private long ackableEndOffset;
     private boolean flushing;
+    private boolean isFlushAwaited;
+    private @Nullable JournalBatcher batcher;
+    private boolean isInBatcher;
     private long startedNanos;
     private boolean timerSet;
     private boolean overdue;
@@ -43,6 +51,7 @@ final class ReplicaLogFlusher {
             ReplicaContext context,
             LogProvider logProvider,
             Supplier<@Nullable PartitionLog> openLog,
+            BooleanSupplier isDetached,
             Executor whenAttached,
             Runnable onFlushed,
             Consumer<RuntimeException> onFailed) {
@@ -51,12 +60,13 @@ final class ReplicaLogFlusher {
         this.clock = context.clock();
         this.logProvider = logProvider;
         this.openLog = openLog;
+        this.isDetached = isDetached;
         this.whenAttached = whenAttached;
         this.onFlushed = onFlushed;
         this.onFailed = onFailed;
     }
 
-    /// Returns the offset below which records are as durable as `flush.messages` requires.
+    /// Returns the offset below which records are as durable as the topic requires.
     long ackableEndOffset() {
         return ackableEndOffset;
     }
@@ -65,6 +75,7 @@ final class ReplicaLogFlusher {
     /// are not durable just because recovery found them.
     void onOpened() {
         var log = openLog.get();
+        batcher = null; // The log may be in another directory now.
         ackableEndOffset = log.logEndOffset();
         if (needsSync(log)) {
             ackableEndOffset = log.durableEndOffset();
@@ -76,7 +87,7 @@ final class ReplicaLogFlusher {
     void onAppended() {
         var log = openLog.get();
         if (needsSync(log)) {
-            start();
+            sync(log);
             return;
         }
         ackableEndOffset = log.logEndOffset();
@@ -89,7 +100,75 @@ final class ReplicaLogFlusher {
 
     private static boolean needsSync(PartitionLog log) {
         var config = log.config();
-        return log.unflushedRecords() >= (config.writeCaching() ? config.flushMessages() : 1);
+        return log.logEndOffset() - log.durableEndOffset()
+                >= (config.writeCaching() ? config.flushMessages() : 1);
+    }
+
+    /// Makes all appended records durable, through the journal if possible.
+    private void sync(PartitionLog log) {
+        if (log.config().writeCaching() || !log.journaling().isUsable()) {
+            start();
+        } else if (!isInBatcher) {
+            if (batcher == null) {
+                batcher = logProvider.journalBatcher(name, shard);
+            }
+            isInBatcher = true;
+            batcher.add(this);
+        }
+    }
+
+    private void syncIfNeeded() {
+        var log = openLog.get();
+        if (log != null && isUnsynced(log) && !log.journaling().hasSubmittedAll()) {
+            sync(log);
+        }
+    }
+
+    /// Records that were ackable from the page cache need a sync too if caching has ended.
+    private boolean isUnsynced(PartitionLog log) {
+        return ackableEndOffset < log.logEndOffset() || needsSync(log);
+    }
+
+    /// Returns the entry for the latest appends, or null if they are synced in another way.
+    @Nullable JournalEntry takeEntry(Journal journal) {
+        isInBatcher = false;
+        var log = openLog.get();
+        if (log == null || (flushing && isFlushAwaited)) {
+            return null; // The end of the flush starts the next sync.
+        }
+        if (isDetached.getAsBoolean() || !log.journaling().journal().equals(journal)) {
+            whenAttached.execute(this::syncIfNeeded);
+            return null;
+        }
+        var entry = log.journaling().nextEntry(flushing);
+        if ((isUnsynced(log) && !log.journaling().hasSubmittedAll()) || log.flushDue()) {
+            start();
+        }
+        return entry;
+    }
+
+    void onJournaled(JournalEntry entry) {
+        if (isDetached.getAsBoolean()) {
+            whenAttached.execute(() -> onJournaled(entry));
+            return;
+        }
+        var log = openLog.get();
+        if (log != null) {
+            log.journaling().complete(entry);
+            onDurable(log);
+        }
+    }
+
+    private void onDurable(PartitionLog log) {
+        ackableEndOffset =
+                Math.min(Math.max(ackableEndOffset, log.durableEndOffset()), log.logEndOffset());
+        // A flush is also due if a segment was rolled during the previous one.
+        if (!flushing && (overdue || log.flushDue())) {
+            overdue = false;
+            start();
+        }
+        syncIfNeeded();
+        onFlushed.run();
     }
 
     void onTruncated() {
@@ -100,12 +179,12 @@ final class ReplicaLogFlusher {
         ackableEndOffset = startOffset;
     }
 
-    /// Applies a changed `flush.ms` to the records that are not flushed yet.
+    /// Applies changed settings to the records that are not flushed yet.
     void onReconfigured() {
         var log = openLog.get();
         if (needsSync(log)) {
-            start();
-        } else if (log.unflushedRecords() > 0) {
+            syncIfNeeded();
+        } else if (log.unflushedRecords() > 0 && log.config().writeCaching()) {
             timerSet = false;
             setTimer(log);
         }
@@ -150,17 +229,20 @@ final class ReplicaLogFlusher {
         }
         flushing = true;
         startedNanos = clock.monotonicNanos();
-        boolean isAwaited = ackableEndOffset < log.logEndOffset();
+        boolean isAwaited =
+                ackableEndOffset < log.logEndOffset() && !log.journaling().hasSubmittedAll();
+        isFlushAwaited = isAwaited;
         var directory = logProvider.directoryOf(name);
         var awaited = isAwaited ? directory.progress().begin() : null;
-        logProvider
-                .flusher(name)
+        (isAwaited ? logProvider.syncer(name) : logProvider.flusher(name))
                 .execute(() -> {
                     long syncNanos = clock.monotonicNanos();
-                    var error = sync(isAwaited ? ticket::sync : ticket::syncInBackground);
+                    var error = failureOf(isAwaited ? ticket::sync : ticket::syncInBackground);
                     if (awaited != null) {
                         awaited.end();
-                        directory.syncTimes().add(clock.monotonicNanos() - syncNanos, 0);
+                        directory
+                                .syncTimes()
+                                .add(clock.monotonicNanos() - syncNanos, ticket.bytes());
                     }
                     shard.offer(() -> whenAttached.execute(() -> onSynced(log, ticket, error)));
                 });
@@ -168,7 +250,7 @@ final class ReplicaLogFlusher {
 
     /// Returns the failure, or null if the fsync succeeded.
     @SuppressWarnings("CatchingUnchecked") // Every failure must reach the delayed requests.
-    private static @Nullable RuntimeException sync(Runnable sync) {
+    private static @Nullable RuntimeException failureOf(Runnable sync) {
         try {
             sync.run();
             return null;
@@ -192,15 +274,9 @@ final class ReplicaLogFlusher {
             onSyncFailed(log, ticket, error);
             return;
         }
-        long durableEnd = log.completeFlush(ticket);
+        log.completeFlush(ticket);
         logProvider.onFlushed(name, clock.monotonicNanos() - startedNanos);
-        ackableEndOffset = Math.min(Math.max(ackableEndOffset, durableEnd), log.logEndOffset());
-        // A flush is also due if a segment was rolled during this one.
-        if (ackableEndOffset < log.logEndOffset() || overdue || log.flushDue()) {
-            overdue = false;
-            start();
-        }
-        onFlushed.run();
+        onDurable(log);
     }
 
     private void onSyncFailed(PartitionLog log, FlushTicket ticket, RuntimeException error) {

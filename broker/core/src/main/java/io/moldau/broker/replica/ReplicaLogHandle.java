@@ -103,6 +103,7 @@ public final class ReplicaLogHandle {
                         context,
                         logProvider,
                         this::heldLog,
+                        this::isDetached,
                         this::whenAttached,
                         listener::onFlushed,
                         this::onFlushFailed);

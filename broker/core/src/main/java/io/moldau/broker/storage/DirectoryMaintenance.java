@@ -73,6 +73,7 @@ final class DirectoryMaintenance implements AutoCloseable {
 
     private void sweep(LogDirectory logs) {
         logs.closeIdleFiles();
+        logs.journal().maintain();
         logs.truncatedCopies()
                 .removeIf(copy -> logManager.truncatedCopies().isObsolete(copy, clock.wallMs()));
         logs.pruneRemovedStrays();

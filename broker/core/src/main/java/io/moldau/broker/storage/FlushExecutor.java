@@ -13,13 +13,10 @@ import java.util.concurrent.TimeUnit;
 /// (group commit). The pool has several threads because a file system journal commits once for all
 /// concurrent fsyncs, so different partitions also share a commit.
 final class FlushExecutor implements DiskExecutor {
-    private static final int THREAD_COUNT = 8;
-
     private final ExecutorService threads;
 
-    FlushExecutor(String name) {
-        // Idle threads exit, because most configurations never flush before shutdown.
-        threads = DaemonThreads.pool(name, THREAD_COUNT, 10);
+    FlushExecutor(String name, int threadCount) {
+        threads = DaemonThreads.pool(name, threadCount, 10); // An idle node needs none.
     }
 
     @Override

@@ -4,7 +4,9 @@ import static io.moldau.env.Invariant.check;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
+import io.moldau.broker.replica.JournalBatcher;
 import io.moldau.broker.replica.LogProvider;
+import io.moldau.broker.shard.Shard;
 import io.moldau.broker.traffic.DurationHistogram;
 import io.moldau.broker.traffic.DurationStats;
 import io.moldau.env.DiskErrorType;
@@ -15,6 +17,7 @@ import io.moldau.log.directory.FutureLog;
 import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.directory.LogName;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,6 +75,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final Set<TopicPartition> unresolvedMoves = ConcurrentHashMap.newKeySet();
 
     private List<InterruptedMoves.Move> interruptedMoves = List.of();
+    private volatile boolean hasJournals;
     private volatile Set<Uuid> trashedAtStart = Set.of();
     private volatile @Nullable Set<TopicPartition> foundAtStart;
     private final AtomicLong corruptions = new AtomicLong();
@@ -87,8 +91,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
         this(
                 directories,
                 assigned,
-                directory -> new FlushExecutor("flush-" + directory.root().getFileName()),
-                directory -> new FlushExecutor("prefetch-" + directory.root().getFileName()));
+                (directory, name, threads) ->
+                        new FlushExecutor(name + "-" + directory.root().getFileName(), threads));
     }
 
     /// @param executorFactory creates the executor for a directory's blocking operations
@@ -96,27 +100,23 @@ public final class LogManager implements LogProvider, AutoCloseable {
             List<DataDir> directories,
             AssignedReplicas assigned,
             Function<DataDir, DiskExecutor> executorFactory) {
-        this(directories, assigned, executorFactory, executorFactory);
+        this(directories, assigned, (directory, _, _) -> executorFactory.apply(directory));
     }
 
     private LogManager(
             List<DataDir> directories,
             AssignedReplicas assigned,
-            Function<DataDir, DiskExecutor> flushers,
-            Function<DataDir, DiskExecutor> prefetchers) {
+            ManagedDirectory.ExecutorFactory executors) {
         this.assigned = assigned;
         this.trash = new TrashedLogs(directories, assigned);
         managedDirectories =
-                directories.stream()
-                        .map(dir ->
-                                new ManagedDirectory(
-                                        dir, flushers.apply(dir), prefetchers.apply(dir)))
-                        .toList();
+                directories.stream().map(dir -> new ManagedDirectory(dir, executors)).toList();
     }
 
     /// Compares the directories on disk with the metadata that the node starts with; see
     /// [DirectoryDisposition]. Must be called before any log is opened.
     public void reconcile(int nodeId, ClusterImage image) {
+        enableJournals(image);
         truncatedCopies.start(nodeId, image);
         assigned.onMetadata(image.appliedIndex());
         interruptedMoves = InterruptedMoves.resolve(directories());
@@ -158,9 +158,18 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     /// Must be called for each later image, before a log is opened or deleted because of it.
     public void onMetadata(ClusterImage image) {
+        enableJournals(image);
         trash.onMetadata(image);
         truncatedCopies.onMetadata(image);
         assigned.onMetadata(image.appliedIndex());
+    }
+
+    /// The last release would not replay a journal, so none exists while a rollback is possible.
+    private void enableJournals(ClusterImage image) {
+        if (!hasJournals && image.supports(FeatureLevel.DURABLE_WRITES)) {
+            hasJournals = true;
+            managedDirectories.forEach(ManagedDirectory::enableJournal);
+        }
     }
 
     /// Returns the number of stray partition directories. Thread-safe.
@@ -431,6 +440,16 @@ public final class LogManager implements LogProvider, AutoCloseable {
     }
 
     @Override
+    public Executor syncer(TopicPartition name) {
+        return directoryByPartition.get(name)::executeSync;
+    }
+
+    @Override
+    public JournalBatcher journalBatcher(TopicPartition name, Shard shard) {
+        return directoryByPartition.get(name).journalBatcher(shard);
+    }
+
+    @Override
     public Executor prefetcher(TopicPartition name) {
         return directoryByPartition.get(name).prefetcher;
     }
@@ -605,14 +624,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     @Override
     public void close() {
         recovery.close();
-        for (var managed : managedDirectories) {
-            var logs = managed.dir.logs();
-            if (logs != null) {
-                logs.setBackgroundExecutor(Runnable::run); // Closing the directory blocks anyway.
-            }
-            managed.prefetcher.close();
-            managed.flusher.close();
-        }
+        managedDirectories.forEach(ManagedDirectory::close);
         assigned.close();
     }
 }

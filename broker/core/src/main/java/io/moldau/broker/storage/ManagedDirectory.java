@@ -1,14 +1,20 @@
 package io.moldau.broker.storage;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.replica.JournalBatcher;
+import io.moldau.broker.shard.Shard;
 import io.moldau.env.RateLimitedLogger;
 import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,8 +39,23 @@ final class ManagedDirectory {
     /// 10 MB/s, the slowest recovery that does not count as such a wait.
     private static final long RECOVERED_BYTES_PER_MS = 10_000;
 
+    private static final int POOL_THREADS = 8;
+
+    /// Creates one of the thread pools of a directory.
+    @FunctionalInterface
+    interface ExecutorFactory {
+        DiskExecutor create(DataDir directory, String name, int threads);
+    }
+
     final DataDir dir;
-    final DiskExecutor flusher;
+    private final DiskExecutor flusher;
+
+    /// Acknowledgements wait for these two, so they have no other tasks.
+    private final DiskExecutor syncer;
+
+    private final DiskExecutor journalWriter;
+
+    private final Map<Shard, JournalBatcher> journalBatchers = new ConcurrentHashMap<>();
     final DiskExecutor prefetcher;
     final Executor openExecutor;
     final Executor searchExecutor;
@@ -51,10 +72,12 @@ final class ManagedDirectory {
     /// Guarded by the [LogManager].
     int partitions;
 
-    ManagedDirectory(DataDir dir, DiskExecutor flusher, DiskExecutor prefetcher) {
-        this.prefetcher = prefetcher;
+    ManagedDirectory(DataDir dir, ExecutorFactory executors) {
         this.dir = dir;
-        this.flusher = flusher;
+        this.flusher = executors.create(dir, "flush", POOL_THREADS);
+        this.prefetcher = executors.create(dir, "prefetch", POOL_THREADS);
+        this.syncer = executors.create(dir, "sync", POOL_THREADS);
+        this.journalWriter = executors.create(dir, "journal", 1);
         this.openExecutor = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_OPENS_MAX);
         this.searchExecutor = new ConcurrencyLimitedExecutor(prefetcher, CONCURRENT_SEARCHES_MAX);
         var truncations = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_TRUNCATIONS_MAX);
@@ -92,14 +115,45 @@ final class ManagedDirectory {
         runAwaited(bytes.get(), open);
     }
 
-    /// Runs a flush or a checkpoint. The shards outlive [#flusher] during a shutdown, and a
-    /// rejection would fail a healthy log, so they then run the task themselves.
+    /// Runs a checkpoint, or a flush that nothing waits for.
     void executeWrite(Runnable task) {
+        executeOrRun(flusher, task);
+    }
+
+    /// Runs a flush that an acknowledgement waits for.
+    void executeSync(Runnable task) {
+        executeOrRun(syncer, task);
+    }
+
+    /// The shards outlive the executors during a shutdown, and a rejection would fail a healthy
+    /// log, so they then run the task themselves.
+    private static void executeOrRun(Executor executor, Runnable task) {
         try {
-            flusher.execute(task);
+            executor.execute(task);
         } catch (RejectedExecutionException _) {
             task.run();
         }
+    }
+
+    void enableJournal() {
+        var logs = dir.logs();
+        if (logs != null) {
+            logs.journal().enable(task -> executeOrRun(journalWriter, task), dir.syncTimes()::add);
+        }
+    }
+
+    JournalBatcher journalBatcher(Shard shard) {
+        var journal = Objects.requireNonNull(dir.logs()).journal();
+        return journalBatchers.computeIfAbsent(shard, _ -> new JournalBatcher(shard, dir, journal));
+    }
+
+    /// Waits for the tasks in progress.
+    void close() {
+        var logs = dir.logs();
+        if (logs != null) {
+            logs.setBackgroundExecutor(Runnable::run); // Closing the directory blocks anyway.
+        }
+        Stream.of(prefetcher, journalWriter, syncer, flusher).forEach(DiskExecutor::close);
     }
 
     /// @throws UncheckedIOException if the directory is offline

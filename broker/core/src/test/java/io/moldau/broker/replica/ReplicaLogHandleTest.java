@@ -175,7 +175,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         // given
         var disk = new FaultyDisk();
         disk.observe(call -> {
-            if (call.thread().startsWith("flush-") && call.method().equals("syncDirectory")) {
+            if (call.thread().startsWith("sync-") && call.method().equals("syncDirectory")) {
                 throw isIoError
                         ? new UncheckedIOException(new IOException(FaultyDisk.IO_ERROR))
                         : new IllegalStateException("a bug");
@@ -260,6 +260,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     @Test
     void unflushedRecordsOfAnEarlierProcessAreAckableOnlyAfterAFlush() {
         // given
+        config = CACHED;
         append("a", "b");
         assertThat(durableEnd()).isZero();
         onShard(() -> {
@@ -268,7 +269,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         });
 
         // when
-        config = LogConfig.defaults().with("flush.messages", "1");
+        config = CACHED.with("flush.messages", "1");
         logHandle = newLogHandle();
         var found =
                 onShard(() ->

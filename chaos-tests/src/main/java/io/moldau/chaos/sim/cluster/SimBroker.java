@@ -535,6 +535,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             directory.checkpointHighWatermarks();
             replicaManager.logManager().deletePurgedLogs(dataDir);
             directory.sweep();
+            directory.journal().maintain();
         } else if (random.chance(0.05) && context.scenario().maintainsLogsOften()) {
             maintainLogs();
         }

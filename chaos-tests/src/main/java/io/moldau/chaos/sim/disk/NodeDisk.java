@@ -13,6 +13,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.directory.LogDirectory;
+import io.moldau.log.journal.JournalLimits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -28,6 +29,10 @@ public final class NodeDisk {
 
     /// A few batches, so that tombstones expire while a replica is away.
     private static final String COMPACTED_SEGMENT_BYTES = "400";
+
+    /// A few frames, so that the journal is often full and its files are often reused.
+    private static final JournalLimits JOURNAL =
+            new JournalLimits(8 << 10, 16 << 10, 4, 4 * SimBatches.BYTES, 3_000);
 
     private static final int FIRST_CHECKSUMMED_BYTE = 21;
     private static final DiskSpaceThresholds DEFAULT_THRESHOLDS =
@@ -89,7 +94,9 @@ public final class NodeDisk {
         disk.createDirectories(ROOT);
         visibleDisk =
                 hooks.pinsDirectories() ? new PinnedDisk(hooks.disk(disk), ROOT) : hooks.disk(disk);
-        return LogDirectory.open(ROOT, visibleDisk, clock, OPEN_FILES);
+        var directory = LogDirectory.open(ROOT, visibleDisk, clock, OPEN_FILES);
+        directory.journal().setLimits(JOURNAL);
+        return directory;
     }
 
     /// Leaves an empty mount point or a copy in place of the log directory, until [#endSwap] or the

@@ -1,0 +1,73 @@
+package io.moldau.broker.replica;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.shard.Shard;
+import io.moldau.log.journal.Journal;
+import io.moldau.log.journal.JournalEntry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/// Submits the appends that one shard has made to the logs of one directory to its journal
+/// together, after the shard's current tasks. All partitions of a request so share one sync, and
+/// each thread is woken once for them. Confined to the shard.
+@NullMarked
+public final class JournalBatcher {
+    private final Shard shard;
+    private final DataDir directory;
+    private final Journal journal;
+    private final Runnable submitTask = this::submit;
+    private List<ReplicaLogFlusher> waiting = new ArrayList<>();
+
+    public JournalBatcher(Shard shard, DataDir directory, Journal journal) {
+        this.shard = shard;
+        this.directory = directory;
+        this.journal = journal;
+    }
+
+    void add(ReplicaLogFlusher flusher) {
+        waiting.add(flusher);
+        if (waiting.size() == 1) {
+            shard.offer(submitTask);
+        }
+    }
+
+    private void submit() {
+        var flushers = waiting;
+        waiting = new ArrayList<>();
+        var entries = new ArrayList<JournalEntry>(flushers.size());
+        for (var flusher : flushers) {
+            var entry = flusher.takeEntry(journal);
+            if (entry != null) {
+                flushers.set(entries.size(), flusher);
+                entries.add(entry);
+            }
+        }
+        if (entries.isEmpty()) {
+            return;
+        }
+        var awaited = directory.progress().begin();
+        journal.submit(
+                entries,
+                () -> {
+                    awaited.end();
+                    shard.offer(() -> complete(flushers, entries, 0));
+                });
+    }
+
+    /// An exception for one log must not keep the others waiting.
+    private void complete(List<ReplicaLogFlusher> flushers, List<JournalEntry> entries, int first) {
+        int next = first;
+        try {
+            while (next < entries.size()) {
+                int index = next++;
+                flushers.get(index).onJournaled(entries.get(index));
+            }
+        } finally {
+            int rest = next;
+            if (rest < entries.size()) {
+                shard.offer(() -> complete(flushers, entries, rest));
+            }
+        }
+    }
+}
