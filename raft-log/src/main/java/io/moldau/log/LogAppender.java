@@ -238,6 +238,9 @@ final class LogAppender {
                 }
                 int epoch = BatchLayout.leaderEpoch(records, at);
                 checkEpoch(epoch);
+                if (BatchLayout.baseOffset(records, at) > bounds.endOffset()) {
+                    cleaning.beforeGap();
+                }
                 var segment = prepareWrite(records, epoch, nowMs);
                 int end = endOfWrite(records, segment, leaderEpoch, nowMs);
                 write(records.limit(end), segment, states, nowMs);

@@ -9,6 +9,7 @@ import io.moldau.log.clean.Expiration;
 import io.moldau.log.clean.ProducerLastBatches;
 import io.moldau.log.layout.ExpiredOffsetFile;
 import io.moldau.log.segment.Segment;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,21 @@ public final class LogCleaning {
     void onGap() {
         cleanedUpTo = Math.max(cleanedUpTo, 1);
         checksums.onGap();
+    }
+
+    /// Stores the marker of [#onGap()] before the first gap of a log that is not compacted itself.
+    /// Recovery would otherwise truncate the records after the gap, although they are synced.
+    void beforeGap() {
+        if (mayHaveGaps() || config.acknowledgesFromPageCache()) {
+            return;
+        }
+        cleanedUpTo = 1;
+        try {
+            context.checkpoint().run();
+        } catch (UncheckedIOException e) {
+            cleanedUpTo = 0;
+            throw e;
+        }
     }
 
     /// Called after a flush, a roll or a truncation.

@@ -320,6 +320,12 @@ public final class PartitionLog {
         return Math.max(flushes.recoveryPoint(), flushes.journaling.endOffset());
     }
 
+    /// Returns true if the topic's settings do not allow the log end offset to be acknowledged yet.
+    public boolean needsSync() {
+        return logEndOffset() - durableEndOffset()
+                >= (config.writeCaching() ? config.flushMessages() : 1);
+    }
+
     public LogJournaling journaling() {
         return flushes.journaling;
     }

@@ -99,6 +99,25 @@ class LogDurabilityTest {
     }
 
     @Test
+    void syncedRecordsAfterAGapSurviveAPowerFailure() {
+        // given
+        var disk = new SimDisk(1).mount(Path.of("/gap"));
+        var fixture = new LogFixture(Path.of("/gap"), disk, LogConfig.defaults());
+        for (long offset : new long[] {0, 5}) {
+            var batch = TestBatches.batch().at(offset, 0).records(1).build();
+            fixture.log.append(batch, AppendMode.REPLICA, 0, 0);
+        }
+        TestLogs.flush(fixture.log);
+
+        // when
+        disk.crash();
+        fixture.open();
+
+        // then
+        assertThat(fixture.log.logEndOffset()).isEqualTo(6);
+    }
+
+    @Test
     void requestsFlushAndCheckpointToBoundRecoveryTime(@TempDir Path root) {
         // given
         var fixture = LogFixture.on(root);

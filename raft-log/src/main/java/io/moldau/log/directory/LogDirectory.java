@@ -249,7 +249,7 @@ public final class LogDirectory implements AutoCloseable {
     /// No checkpoint says how many of the recovered records were synced and acknowledged. Without
     /// this flush, an only replica would hide them from consumers at first.
     private void flushRecovered(PartitionLog log) {
-        if (log.unflushedRecords() == 0 || log.config().writeCaching()) {
+        if (!log.needsSync()) {
             return;
         }
         try {

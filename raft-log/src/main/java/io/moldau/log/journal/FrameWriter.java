@@ -89,6 +89,12 @@ final class FrameWriter {
         return isComplete;
     }
 
+    /// Drops the frame that is being built.
+    void discard() {
+        file = null;
+        framed.clear();
+    }
+
     /// Writes and syncs the frame, if it has entries.
     void finish() {
         var target = file;

@@ -139,7 +139,9 @@ public final class Journal {
         for (var taken = takeQueued(); !taken.isEmpty(); taken = takeQueued()) {
             var submissions = taken;
             if (!Tasks.runSafely(() -> write(state, submissions), LOGGER, "journal failed")) {
-                writer = null; // Its frame may be incomplete.
+                if (writer != null) {
+                    writer.discard();
+                }
                 submissions.forEach(each -> each.entries().forEach(JournalEntry::fail));
             }
             submissions.forEach(submission -> submission.done().run());

@@ -25,6 +25,7 @@ public final class JournaledSegment {
     private volatile int submittedEnd;
 
     private final AtomicInteger syncedEnd = new AtomicInteger();
+    private volatile int flushedEnd;
     private volatile int failedEnd;
     private volatile boolean released;
     private volatile boolean cancelling;
@@ -71,6 +72,7 @@ public final class JournaledSegment {
     /// Records that the log has synced the segment up to `position`, which so needs no entry.
     public void onFlushed(int position) {
         submittedEnd = Math.max(submittedEnd, position);
+        flushedEnd = position;
         onSynced(position);
     }
 
@@ -83,9 +85,10 @@ public final class JournaledSegment {
         return cancelling;
     }
 
-    /// Returns false from a failed entry until the next sync, so that the entries have no gap.
+    /// Returns false from a failed entry until a flush of the log has covered it, so that the
+    /// entries have no gap. A sync by the journal does not count: it acknowledges nothing.
     public boolean acceptsEntries() {
-        return syncedEnd.get() >= failedEnd && !cancelling;
+        return flushedEnd >= failedEnd && !cancelling;
     }
 
     void onEntryFailed(int endPosition) {

@@ -132,6 +132,24 @@ class JournalTest implements Clock {
     }
 
     @Test
+    void onlyAFlushOfTheLogMakesUpForAFailedEntry() {
+        // given
+        var log = flushedLog(0);
+        appendAndSync(List.of(log), "second");
+        var earlier = log.beginFlush();
+        append(log, "third");
+        log.journaling().nextEntry(true).fail();
+
+        // when
+        earlier.sync();
+        log.completeFlush(earlier);
+
+        // then
+        assertThat(log.durableEndOffset()).isEqualTo(2);
+        assertThat(log.journaling().hasSubmittedAll()).isFalse();
+    }
+
+    @Test
     void aLargeAppendIsLeftToAFlushInPlace() {
         var log = flushedLog(0);
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.NullMarked;
 
 /// Submits the appends that one shard has made to the logs of one directory to its journal
 /// together, after the shard's current tasks. All partitions of a request so share one sync, and
-/// each thread is woken once for them. Confined to the shard.
+/// each thread is woken once for them. An exception for one log does not affect the others.
+/// Confined to the shard.
 @NullMarked
 public final class JournalBatcher {
     private final Shard shard;
@@ -36,11 +37,11 @@ public final class JournalBatcher {
         var flushers = waiting;
         waiting = new ArrayList<>();
         var entries = new ArrayList<JournalEntry>(flushers.size());
+        var owners = new ArrayList<ReplicaLogFlusher>(flushers.size());
         for (var flusher : flushers) {
-            var entry = flusher.takeEntry(journal);
-            if (entry != null) {
-                flushers.set(entries.size(), flusher);
-                entries.add(entry);
+            shard.runInline(() -> flusher.addEntry(journal, entries));
+            if (owners.size() < entries.size()) {
+                owners.add(flusher);
             }
         }
         if (entries.isEmpty()) {
@@ -51,23 +52,14 @@ public final class JournalBatcher {
                 entries,
                 () -> {
                     awaited.end();
-                    shard.offer(() -> complete(flushers, entries, 0));
+                    shard.offer(() -> complete(owners, entries));
                 });
     }
 
-    /// An exception for one log must not keep the others waiting.
-    private void complete(List<ReplicaLogFlusher> flushers, List<JournalEntry> entries, int first) {
-        int next = first;
-        try {
-            while (next < entries.size()) {
-                int index = next++;
-                flushers.get(index).onJournaled(entries.get(index));
-            }
-        } finally {
-            int rest = next;
-            if (rest < entries.size()) {
-                shard.offer(() -> complete(flushers, entries, rest));
-            }
+    private void complete(List<ReplicaLogFlusher> owners, List<JournalEntry> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            int index = i;
+            shard.runInline(() -> owners.get(index).onJournaled(entries.get(index)));
         }
     }
 }

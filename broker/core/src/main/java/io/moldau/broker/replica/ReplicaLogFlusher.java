@@ -9,6 +9,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.journal.Journal;
 import io.moldau.log.journal.JournalEntry;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -77,7 +78,7 @@ final class ReplicaLogFlusher {
         var log = openLog.get();
         batcher = null; // The log may be in another directory now.
         ackableEndOffset = log.logEndOffset();
-        if (needsSync(log)) {
+        if (log.needsSync()) {
             ackableEndOffset = log.durableEndOffset();
             start();
         }
@@ -86,7 +87,7 @@ final class ReplicaLogFlusher {
     /// Makes the appended records ackable, either immediately or after a flush.
     void onAppended() {
         var log = openLog.get();
-        if (needsSync(log)) {
+        if (log.needsSync()) {
             sync(log);
             return;
         }
@@ -96,12 +97,6 @@ final class ReplicaLogFlusher {
         } else {
             setTimer(log);
         }
-    }
-
-    private static boolean needsSync(PartitionLog log) {
-        var config = log.config();
-        return log.logEndOffset() - log.durableEndOffset()
-                >= (config.writeCaching() ? config.flushMessages() : 1);
     }
 
     /// Makes all appended records durable, through the journal if possible.
@@ -126,25 +121,27 @@ final class ReplicaLogFlusher {
 
     /// Records that were ackable from the page cache need a sync too if caching has ended.
     private boolean isUnsynced(PartitionLog log) {
-        return ackableEndOffset < log.logEndOffset() || needsSync(log);
+        return ackableEndOffset < log.logEndOffset() || log.needsSync();
     }
 
-    /// Returns the entry for the latest appends, or null if they are synced in another way.
-    @Nullable JournalEntry takeEntry(Journal journal) {
+    /// Adds the entry for the latest appends, unless they are synced in another way.
+    void addEntry(Journal journal, List<JournalEntry> entries) {
         isInBatcher = false;
         var log = openLog.get();
         if (log == null || (flushing && isFlushAwaited)) {
-            return null; // The end of the flush starts the next sync.
+            return; // The end of the flush starts the next sync.
         }
         if (isDetached.getAsBoolean() || !log.journaling().journal().equals(journal)) {
             whenAttached.execute(this::syncIfNeeded);
-            return null;
+            return;
         }
         var entry = log.journaling().nextEntry(flushing);
+        if (entry != null) {
+            entries.add(entry);
+        }
         if ((isUnsynced(log) && !log.journaling().hasSubmittedAll()) || log.flushDue()) {
             start();
         }
-        return entry;
     }
 
     void onJournaled(JournalEntry entry) {
@@ -182,7 +179,7 @@ final class ReplicaLogFlusher {
     /// Applies changed settings to the records that are not flushed yet.
     void onReconfigured() {
         var log = openLog.get();
-        if (needsSync(log)) {
+        if (log.needsSync()) {
             syncIfNeeded();
         } else if (log.unflushedRecords() > 0 && log.config().writeCaching()) {
             timerSet = false;

@@ -258,7 +258,7 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
     }
 
     @Test
-    void unflushedRecordsOfAnEarlierProcessAreAckableOnlyAfterAFlush() {
+    void unflushedRecordsOfAnEarlierProcessAreFlushedBeforeTheyAreAckable() {
         // given
         config = CACHED;
         append("a", "b");
@@ -273,13 +273,13 @@ class ReplicaLogHandleTest implements ReplicaLogHandle.Listener {
         logHandle = newLogHandle();
         var found =
                 onShard(() ->
-                        List.of(logHandle.log().logEndOffset(), logHandle.ackableEndOffset()));
+                        List.of(
+                                logHandle.log().logEndOffset(),
+                                logHandle.log().recoveryPoint(),
+                                logHandle.ackableEndOffset()));
 
         // then
-        assertThat(found).containsExactly(2L, 0L);
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> onShard(logHandle::ackableEndOffset) == 2);
-        assertThat(durableEnd()).isEqualTo(2);
+        assertThat(found).containsExactly(2L, 2L, 2L);
     }
 
     /// The background task that creates the log directory runs after the deletion.
