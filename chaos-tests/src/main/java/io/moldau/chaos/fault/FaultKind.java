@@ -61,7 +61,7 @@ public enum FaultKind {
     STALE_LOG(Family.DISK, 1_500, 3_000),
     /// Deletes log indexes of a stopped node.
     DELETE_INDEX(Family.DISK, 0, 1_500),
-    /// Simulates a power failure, in which any part of the unsynced data may be lost.
+    /// Simulates a power failure of one node, which may lose any record beyond its last checkpoint.
     POWER_LOSS(Family.DISK, 0, 1_500),
     /// Restarts a node with an empty disk.
     DISK_LOSS(Family.DISK, 0, 1_500),

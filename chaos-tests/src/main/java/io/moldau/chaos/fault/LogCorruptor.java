@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Predicate;
 
 /// Corrupts the partition files of a stopped node. Each method that injects a fault returns a
 /// description of what it changed.
@@ -188,13 +189,26 @@ final class LogCorruptor {
     /// Simulates a power failure. Beyond each recovery point, the log is truncated at a random
     /// position and random pages before that position are zeroed. The boot id is deleted, so that
     /// the node detects a reboot.
+    ///
+    /// The checkpoint of a recovery point lags behind the syncs. A topic that does not cache writes
+    /// therefore also loses synced records, as on a disk that ignores syncs.
     static String loseUnsynced(Path data, Random random) throws IOException {
+        return loseUnsynced(data, _ -> true, random);
+    }
+
+    /// Like [#loseUnsynced(Path, Random)], for the topics whose names match.
+    static String loseUnsynced(Path data, Predicate<String> topics, Random random)
+            throws IOException {
         var synced = recoveryPoints(data);
         forgetBoot(data);
         long lost = 0;
         int zeroed = 0;
         for (var directory : partitions(data)) {
-            long recoveryPoint = synced.getOrDefault(directory.getFileName().toString(), 0L);
+            var name = directory.getFileName().toString();
+            if (!topics.test(name.substring(0, name.lastIndexOf('-')))) {
+                continue;
+            }
+            long recoveryPoint = synced.getOrDefault(name, 0L);
             for (var file : files(directory, LOG_SUFFIX).reversed()) {
                 try (var channel = open(file)) {
                     long from = positionOf(channel, baseOffset(file), recoveryPoint);

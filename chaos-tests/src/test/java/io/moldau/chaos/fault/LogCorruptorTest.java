@@ -87,6 +87,17 @@ class LogCorruptorTest {
     }
 
     @Test
+    void powerLossAffectsOnlyTheSelectedTopics() throws IOException {
+        var before = Files.readAllBytes(log(5));
+
+        LogCorruptor.loseUnsynced(data, "chaos-1"::equals, new Random(1));
+        assertThat(log(5)).hasBinaryContent(before);
+
+        LogCorruptor.loseUnsynced(data, "chaos-0"::equals, new Random(1));
+        assertThat(Files.size(log(5))).isLessThan(before.length);
+    }
+
+    @Test
     void powerLossDeletesTheBootId() throws IOException {
         // given
         var boot = Files.writeString(data.resolve("boot.id"), "one");

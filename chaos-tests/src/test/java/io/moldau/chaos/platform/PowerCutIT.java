@@ -30,12 +30,12 @@ class PowerCutIT {
     private final AtomicInteger rounds = new AtomicInteger();
 
     @Test
-    void syncedRecordsAndCommitsSurviveAndOtherLogsLoseOnlyTheirEnd() throws Exception {
+    void recordsAndCommitsSurviveAndACachedTopicLosesOnlyItsEnd() throws Exception {
         try (var machine = new VirtualMachine("power-cut")) {
             var clients = new PatientClients(Map.of("bootstrap.servers", machine.bootstrap()));
             machine.boot();
-            clients.createTopic(SYNCED, Map.of("flush.messages", "1"));
-            clients.createTopic(CACHED, Map.of());
+            clients.createTopic(SYNCED, Map.of());
+            clients.createTopic(CACHED, Map.of("write.caching", "true"));
 
             cutPowerUnderLoad(machine, clients);
             machine.boot();
@@ -43,7 +43,7 @@ class PowerCutIT {
             var synced = clients.readAll(SYNCED);
             var cached = clients.readAll(CACHED);
             System.out.printf(
-                    "%s rounds were acknowledged; %s synced and %s other records remain%n",
+                    "%s rounds were acknowledged; %s synced and %s cached records remain%n",
                     rounds, synced.size(), cached.size());
             assertThat(synced)
                     .hasSizeGreaterThanOrEqualTo(rounds.get())
