@@ -7,8 +7,11 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 
-/// A small ext4 file system in a file, which can be frozen like a disk that hangs. Needs root.
+/// A small file system in a sparse file, which can be frozen like a disk that hangs, or lose its
+/// page cache as in a power cut. Needs root.
 public final class LoopDisk implements AutoCloseable {
     private static final long SIZE_BYTES = 256L << 20;
 
@@ -16,30 +19,50 @@ public final class LoopDisk implements AutoCloseable {
     private final Path file;
     private boolean frozen;
 
+    enum FileSystem {
+        /// With a journal.
+        EXT4("mkfs.ext4", "-q", "-j", "-m", "0"),
+        /// Needs at least 300 MB.
+        XFS("mkfs.xfs", "-q");
+
+        @SuppressWarnings("ImmutableEnumChecker")
+        private final List<String> mkfs;
+
+        FileSystem(String... mkfs) {
+            this.mkfs = List.of(mkfs);
+        }
+    }
+
     private LoopDisk(Path mountPoint) {
         this.mountPoint = mountPoint;
         this.file = mountPoint.resolveSibling(mountPoint.getFileName() + ".img");
     }
 
     public static LoopDisk mount(Path mountPoint) throws IOException {
+        return mount(mountPoint, FileSystem.EXT4, SIZE_BYTES);
+    }
+
+    static LoopDisk mount(Path mountPoint, FileSystem type, long sizeBytes) throws IOException {
         var disk = new LoopDisk(mountPoint);
         Files.createDirectories(mountPoint);
         try (var image = new RandomAccessFile(disk.file.toFile(), "rw")) {
-            image.setLength(SIZE_BYTES);
+            image.setLength(sizeBytes);
         }
-        var error = run("mkfs.ext4", "-q", "-m", "0", disk.file.toString());
+        var error =
+                run(
+                        Stream.concat(type.mkfs.stream(), Stream.of(disk.file.toString()))
+                                .toArray(String[]::new));
         if (error.isEmpty()) {
             error = run("mount", "-o", "loop", disk.file.toString(), mountPoint.toString());
         }
         Prerequisites.require(error.isEmpty(), "cannot mount a loop device: " + error);
-        Files.delete(mountPoint.resolve("lost+found"));
+        Files.deleteIfExists(mountPoint.resolve("lost+found"));
         return disk;
     }
 
     /// Blocks all writes until [#thaw()].
     void freeze() {
-        // On a directory that is not a mount point, this would freeze the machine's own disk.
-        require("mountpoint", "-q", mountPoint.toString());
+        requireMounted();
         require("fsfreeze", "--freeze", mountPoint.toString());
         frozen = true;
     }
@@ -49,6 +72,27 @@ public final class LoopDisk implements AutoCloseable {
             require("fsfreeze", "--unfreeze", mountPoint.toString());
             frozen = false;
         }
+    }
+
+    /// Shuts the file system down without writing its journal or its page cache, so that the file
+    /// keeps only what has reached the device. All access fails until [#remount()].
+    void cutPower() {
+        requireMounted();
+        require("xfs_io", "-x", "-c", "shutdown", mountPoint.toString());
+    }
+
+    /// Discards the page cache and replays the file system's journal. No file may be open.
+    void remount() throws IOException {
+        require("umount", mountPoint.toString());
+        // This also ends the copies of the mount in namespaces that other tests have created.
+        Files.delete(mountPoint);
+        Files.createDirectory(mountPoint);
+        require("mount", "-o", "loop", file.toString(), mountPoint.toString());
+    }
+
+    /// On a directory that is not a mount point, a command would affect the machine's own disk.
+    private void requireMounted() {
+        require("mountpoint", "-q", mountPoint.toString());
     }
 
     /// Takes all but `freeBytes` of the free space, as another program would.

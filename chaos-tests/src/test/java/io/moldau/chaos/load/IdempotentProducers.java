@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongToIntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -55,6 +56,8 @@ public final class IdempotentProducers implements AutoCloseable {
     private final AtomicLong bursts = new AtomicLong(1);
     private volatile int burstRecords = BURST_RECORDS;
     private volatile boolean stopping;
+    private long probeIntervalNs = PROBE_INTERVAL_NS;
+    private LongToIntFunction paddingBytes = _ -> 0;
 
     public IdempotentProducers(String bootstrap, String topic, int partitions) {
         this(bootstrap, topic, partitions, Map.of());
@@ -72,6 +75,16 @@ public final class IdempotentProducers implements AutoCloseable {
         this.longestGapNanos = new AtomicLongArray(partitions);
         this.newestAckedSendNanos = new AtomicLongArray(partitions);
         resetGaps();
+    }
+
+    /// Sets the time between two probes of a partition. Call before [#start].
+    public void probeEvery(Duration interval) {
+        probeIntervalNs = interval.toNanos();
+    }
+
+    /// Adds a header to each record for whose value the size is not 0. Call before [#start].
+    public void pad(LongToIntFunction bytesByValue) {
+        paddingBytes = bytesByValue;
     }
 
     public void start(int count) {
@@ -119,7 +132,7 @@ public final class IdempotentProducers implements AutoCloseable {
                     remaining--;
                 }
                 if (value % (remaining > 0 ? RECORDS_PER_PAUSE : partitions) == 0) {
-                    LockSupport.parkNanos(remaining > 0 ? PAUSE_NS : PROBE_INTERVAL_NS);
+                    LockSupport.parkNanos(remaining > 0 ? PAUSE_NS : probeIntervalNs);
                 }
             }
         } catch (RuntimeException e) {
@@ -130,10 +143,15 @@ public final class IdempotentProducers implements AutoCloseable {
     private void send(
             KafkaProducer<String, Long> producer, String name, long value, Semaphore permits) {
         int partition = (int) (value % partitions);
+        var record = new ProducerRecord<>(topic, partition, name, value);
+        int padding = paddingBytes.applyAsInt(value);
+        if (padding > 0) {
+            record.headers().add("padding", new byte[padding]);
+        }
         long sentNanos = System.nanoTime();
         var _ =
                 producer.send(
-                        new ProducerRecord<>(topic, partition, name, value),
+                        record,
                         (metadata, failure) -> {
                             permits.release();
                             recordOutcome(name, partition, value, metadata, failure);

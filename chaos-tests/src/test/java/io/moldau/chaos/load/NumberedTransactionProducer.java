@@ -29,13 +29,21 @@ public final class NumberedTransactionProducer implements AutoCloseable {
     private final String bootstrap;
     private final String topic;
     private final int partitions;
+    private final Map<String, Object> overrides;
     private final Queue<Long> committed = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final Thread thread;
     private volatile boolean stopping;
 
     public NumberedTransactionProducer(String bootstrap, String topic, int partitions) {
+        this(bootstrap, topic, partitions, Map.of());
+    }
+
+    /// @param overrides additional producer settings
+    public NumberedTransactionProducer(
+            String bootstrap, String topic, int partitions, Map<String, Object> overrides) {
         this.bootstrap = bootstrap;
+        this.overrides = overrides;
         this.topic = topic;
         this.partitions = partitions;
         this.thread = Thread.ofPlatform().name("transactor").unstarted(this::run);
@@ -54,6 +62,7 @@ public final class NumberedTransactionProducer implements AutoCloseable {
         settings.put("bootstrap.servers", bootstrap);
         settings.put("transactional.id", "transactor-of-" + topic);
         settings.put("reconnect.backoff.max.ms", "100");
+        settings.putAll(overrides);
         try (var producer =
                 new KafkaProducer<>(settings, new LongSerializer(), new LongSerializer())) {
             producer.initTransactions();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -59,15 +60,16 @@ public final class ProducedRecordReader {
             }
             var endOffsets = consumer.endOffsets(partitions);
             while (partitions.stream().anyMatch(tp -> consumer.position(tp) < endOffsets.get(tp))) {
-                consumer.poll(POLL)
-                        .forEach(record ->
-                                found.accept(
-                                        new Found(
-                                                topic + "-" + record.partition(),
-                                                record.key(),
-                                                record.value(),
-                                                record.offset())));
+                consumer.poll(POLL).forEach(record -> found.accept(toEvent(record)));
             }
         }
+    }
+
+    static Found toEvent(ConsumerRecord<String, Long> record) {
+        return new Found(
+                record.topic() + "-" + record.partition(),
+                record.key(),
+                record.value(),
+                record.offset());
     }
 }
