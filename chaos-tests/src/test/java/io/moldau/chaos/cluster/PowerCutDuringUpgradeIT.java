@@ -75,6 +75,8 @@ class PowerCutDuringUpgradeIT {
     private void upgrade(int id) throws IOException {
         versions.select(Version.CURRENT);
         assertThat(cluster.node(id).stop()).isZero();
+        // The cuts remove acknowledged records, which only a node that caches writes can lose.
+        cluster.node(id).addArguments("--override", "log.write.caching=true");
         cluster.node(id).start();
         cluster.awaitFullIsr();
     }

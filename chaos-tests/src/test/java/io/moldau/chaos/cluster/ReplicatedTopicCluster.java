@@ -8,9 +8,13 @@ import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 
@@ -84,6 +88,18 @@ final class ReplicatedTopicCluster implements AutoCloseable {
 
     void awaitFullIsr() {
         view.awaitFullIsr(TOPIC);
+    }
+
+    /// Returns the files of all nodes' journals, which a release below feature level 20 would
+    /// ignore.
+    List<Path> journalFiles() throws IOException {
+        var files = new ArrayList<Path>();
+        for (var node : cluster.nodes()) {
+            try (var entries = Files.newDirectoryStream(node.data(), "*.journal")) {
+                entries.forEach(files::add);
+            }
+        }
+        return files;
     }
 
     /// Checks the topic's contents against the producers' acknowledgements. The producers must be

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Performs a rolling upgrade from a released version under load, rolls it back, upgrades again and
-/// finalizes.
+/// finalizes. `-Dmoldau.upgrade.from=LEVEL_19` selects one [Release].
 class UpgradeIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;
@@ -37,6 +37,10 @@ class UpgradeIT {
             Map.of("fetch.min.bytes", "1000000", "fetch.max.wait.ms", "200");
 
     static List<Release> releases() {
+        var selected = System.getProperty("moldau.upgrade.from");
+        if (selected != null) {
+            return List.of(Release.valueOf(selected));
+        }
         var all = List.of(Release.values());
         return Tier.runsWholeMatrices()
                 ? all
@@ -110,6 +114,7 @@ class UpgradeIT {
                         restart(id, cluster, producers);
                         awaitProgress(producers, transactionalProducer, group);
                         verifyOffsets(emptyGroups, group, cluster);
+                        assertThat(cluster.journalFiles()).isEmpty();
                     }
                 }
                 producers.burst();

@@ -136,9 +136,9 @@ final class TestHost {
                         tar -c -- * | gzip -1 >../deploy/target/packages/moldau-earlier.tar.gz
                         """,
                         file("/earlier"),
-                        Release.LEVEL_14.commit(),
+                        Release.last().commit(),
                         Packages.endingWith(".tar.gz"),
-                        Release.LEVEL_14.build());
+                        Release.last().build());
         shell.run(
                 "cd /earlier; docker build -f deploy/container/Dockerfile -t $1 .", EARLIER_IMAGE);
     }

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -125,8 +127,18 @@ class ReleasedInterfaceIT {
                     "strays list",
                     "strays remove");
 
+    /// These also need another registry.
+    private static final Set<String> NOT_RUN_IN_LEVEL_19 =
+            Stream.concat(
+                            NOT_RUN_IN_LEVEL_14.stream(),
+                            Stream.of("schemas export", "schemas import"))
+                    .collect(Collectors.toSet());
+
     private static final Map<Release, Set<String>> NOT_RUN =
-            Map.of(Release.LEVEL_7, NOT_RUN_IN_LEVEL_7, Release.LEVEL_14, NOT_RUN_IN_LEVEL_14);
+            Map.of(
+                    Release.LEVEL_7, NOT_RUN_IN_LEVEL_7,
+                    Release.LEVEL_14, NOT_RUN_IN_LEVEL_14,
+                    Release.LEVEL_19, NOT_RUN_IN_LEVEL_19);
 
     /// The schemas of all routes of the admin API are compared as fields of `openapi.json`.
     private static final List<String> ROUTES_OF_LEVEL_14 =
@@ -172,7 +184,7 @@ class ReleasedInterfaceIT {
                     "/past?group=billing");
 
     @ParameterizedTest
-    @EnumSource(names = {"LEVEL_4", "LEVEL_7", "LEVEL_14"})
+    @EnumSource(names = {"LEVEL_4", "LEVEL_7", "LEVEL_14", "LEVEL_19"})
     void nothingThatProgramsSeeInTheReleaseIsMissing(Release release) throws Exception {
         var versions = ReleasedVersion.install("interface-" + release, release);
 
@@ -213,10 +225,11 @@ class ReleasedInterfaceIT {
                 Files.writeString(
                         home.resolve("node.properties"),
                         settings(home.resolve("data"), port, saslPort, adminPort)
-                                + (version == Version.CURRENT || release == Release.LEVEL_14
+                                + (version == Version.CURRENT || hasLevel14(release)
                                         ? OPEN_PAGES
                                         : "")
-                                + (release == Release.LEVEL_14 ? storeSettings(home) : ""));
+                                + (hasLevel14(release) ? storeSettings(home) : "")
+                                + (release == Release.LEVEL_19 ? registrySettings() : ""));
         var passwordFile = Files.writeString(home.resolve("password"), PASSWORD);
         versions.select(version);
         var launch =
@@ -230,12 +243,15 @@ class ReleasedInterfaceIT {
             node.awaitServing();
             createState(probe, node.bootstrap(), passwordFile);
             sendDeniedRequest(saslPort);
-            if (release == Release.LEVEL_14) {
+            if (hasLevel14(release)) {
                 probe.run("users add operator --password-file " + passwordFile);
             }
             queryWithClientsConnected(release, probe, node.bootstrap());
-            if (release == Release.LEVEL_14) {
+            if (hasLevel14(release)) {
                 runCommandsOfLevel14(probe, settings);
+            }
+            if (release == Release.LEVEL_19) {
+                runCommandsOfLevel19(probe, home);
             }
             if (release != Release.LEVEL_4) {
                 runCommandsOfLevel7(probe);
@@ -247,6 +263,10 @@ class ReleasedInterfaceIT {
             }
             return probe.names();
         }
+    }
+
+    private static boolean hasLevel14(Release release) {
+        return release.compareTo(Release.LEVEL_14) >= 0;
     }
 
     private static String settings(Path data, int port, int saslPort, int adminPort) {
@@ -274,6 +294,10 @@ class ReleasedInterfaceIT {
                 .formatted(
                         Files.createDirectories(home.resolve("store")).toUri(),
                         Files.writeString(home.resolve("backup.key"), key));
+    }
+
+    private static String registrySettings() {
+        return "schema.registry.listen=127.0.0.1:%s%n".formatted(AcceptanceSupport.freePort());
     }
 
     private static void createState(InterfaceProbe probe, String bootstrap, Path passwordFile)
@@ -354,7 +378,7 @@ class ReleasedInterfaceIT {
             for (var route : ROUTES) {
                 probe.request(route);
             }
-            if (release == Release.LEVEL_14) {
+            if (hasLevel14(release)) {
                 for (var route : ROUTES_OF_LEVEL_14) {
                     probe.requestAs("operator", PASSWORD, route);
                 }
@@ -406,6 +430,21 @@ class ReleasedInterfaceIT {
         probe.run("topics delete restored");
         probe.query("topics trash");
         probe.run("topics purge restored");
+    }
+
+    private static void runCommandsOfLevel19(InterfaceProbe probe, Path home) throws Exception {
+        var first = Files.writeString(home.resolve("first.avsc"), "\"int\"");
+        var second = Files.writeString(home.resolve("second.avsc"), "\"long\"");
+        probe.query("schemas register counts-value " + first);
+        probe.run("schemas check counts-value " + second);
+        probe.query("schemas register counts-value " + second);
+        probe.query("schemas list");
+        probe.query("schemas list counts-value");
+        probe.query("schemas show counts-value");
+        probe.run("schemas diff counts-value");
+        probe.run("schemas compatibility counts-value");
+        probe.run("schemas delete counts-value");
+        probe.run("strays export orders --list");
     }
 
     private static void runRemainingCommands(InterfaceProbe probe, Path passwordFile)

@@ -64,7 +64,9 @@ public final class ReleasedVersion {
                 "3d0c984245f9d19c768f51227bb6f6eb4e1e8b44",
                 "1f4b19ff4018feacf084881d88720cd4d573725f2b950efc00a27879cb2e9241"),
         /// Version 0.4.0. Its commands have no role epochs.
-        LEVEL_14("35f31bdf49bfe0802b62ef9091d7f346228c3c79", null);
+        LEVEL_14("35f31bdf49bfe0802b62ef9091d7f346228c3c79", null),
+        /// Version 0.5.0. It acknowledges records from the page cache.
+        LEVEL_19("c01a80042e29282455c6c2b56da69dad33d5865a", null);
 
         private final String commit;
 
@@ -74,6 +76,11 @@ public final class ReleasedVersion {
         Release(String commit, String sha256) {
             this.commit = commit;
             this.sha256 = sha256;
+        }
+
+        /// Returns the release before the current version.
+        public static Release last() {
+            return List.of(values()).getLast();
         }
 
         public String commit() {
