@@ -3,6 +3,7 @@ package io.moldau.metadata;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.metadata.election.LogRange;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.metadata.share.ShareGroupChange;
 import io.moldau.metadata.share.SharePartitionUpdate;
 import io.moldau.metadata.share.ShareStartOffset;
@@ -65,6 +66,8 @@ public sealed interface MetadataCommand {
     /// @param clean true if all records that the node acknowledged are still on its disk
     /// @param intact if not `clean`, the replicas that still have all of them. Requires
     ///   [FeatureLevel#REPLICA_REPAIRS], and is ignored below it
+    /// @param synced if not `clean`, the topics of which a power failure cannot have taken any.
+    ///   Requires [FeatureLevel#DURABLE_WRITES], and is ignored below it
     record RegisterNode(
             int nodeId,
             Uuid incarnation,
@@ -75,7 +78,8 @@ public sealed interface MetadataCommand {
             int featureLevel,
             long knownEpoch,
             boolean clean,
-            Set<PartitionId> intact)
+            Set<PartitionId> intact,
+            SyncedTopics synced)
             implements MetadataCommand {
 
         /// Creates a registration in which `clean` applies to all replicas.
@@ -99,7 +103,8 @@ public sealed interface MetadataCommand {
                     featureLevel,
                     knownEpoch,
                     clean,
-                    Set.of());
+                    Set.of(),
+                    SyncedTopics.NONE);
         }
 
         /// Creates the registration of a standalone node.

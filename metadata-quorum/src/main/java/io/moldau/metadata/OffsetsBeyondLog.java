@@ -1,5 +1,7 @@
 package io.moldau.metadata;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /// Lowers the committed offsets that an election has left beyond the end of their logs. New records
@@ -13,11 +15,15 @@ public final class OffsetsBeyondLog {
     private OffsetsBeyondLog() {}
 
     /// Applies the elections of one command, which has changed the image `before` to `after`.
+    ///
+    /// @return the partitions of which an offset was lowered
     @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
-    public static void lower(OffsetTable table, ClusterImage before, ClusterImage after) {
+    public static List<PartitionId> lower(
+            OffsetTable table, ClusterImage before, ClusterImage after) {
         if (before.parts().topics() == after.parts().topics()) {
-            return;
+            return List.of();
         }
+        var lowered = new ArrayList<PartitionId>();
         for (var change : after.topicChangesSince(before)) {
             var earlier = change.before();
             var topic = change.after();
@@ -27,20 +33,21 @@ public final class OffsetsBeyondLog {
                     if (loss != null && !loss.equals(earlier.partitions().get(i).possibleLoss())) {
                         // A leader continues after the records in the object store.
                         var tier = after.tieredLogs().log(topic.id(), i);
-                        lower(
-                                table,
-                                topic,
-                                i,
-                                loss.leaderEpoch(),
-                                Math.max(loss.endOffset(), tier == null ? 0 : tier.getEndOffset()));
+                        long end =
+                                Math.max(loss.endOffset(), tier == null ? 0 : tier.getEndOffset());
+                        if (lower(table, topic, i, loss.leaderEpoch(), end)) {
+                            lowered.add(new PartitionId(topic.id(), i));
+                        }
                     }
                 }
             }
         }
+        return lowered;
     }
 
-    private static void lower(
+    private static boolean lower(
             OffsetTable table, TopicImage topic, int partition, int leaderEpoch, long endOffset) {
+        boolean isLowered = false;
         for (var offsets : table.offsetsFor(topic.name())) {
             var committed = offsets.get(partition);
             if (committed != null
@@ -52,7 +59,9 @@ public final class OffsetsBeyondLog {
                         topic.name(),
                         topic.id(),
                         CommittedOffsetRows.of(partition, committed.withOffset(endOffset)));
+                isLowered = true;
             }
         }
+        return isLowered;
     }
 }

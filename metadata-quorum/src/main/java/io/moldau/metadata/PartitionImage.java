@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 ///   the ISR and the ELR are empty
 /// @param addingReplicas the replicas that a reassignment is adding; empty if none is in progress
 /// @param removingReplicas the replicas that are removed when the reassignment completes
-/// @param comparison null unless the ISR is below `min.insync.replicas` and a replica has left it
-///   with a possible loss, or an unclean election is in progress
+/// @param comparison null unless a replica has left the ISR or the ELR with a possible loss and
+///   nothing has been committed since, or an unclean election is in progress
 /// @param possibleLoss null unless a leader was once elected by a comparison of logs
 /// @param removals for each former replica, the leader epoch in which it was removed; see
 ///   [FeatureLevel#REPLICA_REMOVALS]
@@ -107,6 +107,34 @@ public record PartitionImage(
                 comparison,
                 possibleLoss,
                 removals);
+    }
+
+    /// Also increases the partition epoch.
+    public PartitionImage withPossibleLoss(PossibleLoss loss) {
+        return new PartitionImage(
+                leader,
+                leaderEpoch,
+                partitionEpoch + 1,
+                replicas,
+                isr,
+                elr,
+                lastKnownElr,
+                addingReplicas,
+                removingReplicas,
+                comparison,
+                loss,
+                removals);
+    }
+
+    /// Returns true if the node is known to have all committed records, if its disk has kept what
+    /// it has synced and it has acknowledged nothing else.
+    public boolean hasCommittedRecordsOn(int nodeId) {
+        return isr.contains(nodeId) || elr.contains(nodeId) || syncedReplicas().contains(nodeId);
+    }
+
+    /// See [LogComparison#synced()].
+    public List<Integer> syncedReplicas() {
+        return comparison == null ? List.of() : comparison.synced();
     }
 
     /// Returns true if the node's replica was removed after the given leader epoch.

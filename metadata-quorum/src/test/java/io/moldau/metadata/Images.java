@@ -16,11 +16,13 @@ import io.moldau.metadata.Outcome.Accepted;
 import io.moldau.metadata.Outcome.Rejected;
 import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.metadata.election.LogRange;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -52,6 +54,23 @@ public final class Images {
                 FeatureLevel.NEWEST,
                 Long.MAX_VALUE,
                 clean);
+    }
+
+    /// Returns the registration after a power failure of a node that syncs all topics.
+    public static RegisterNode syncedNode(int id, long incarnation) {
+        var node = node(id, incarnation, null, false);
+        return new RegisterNode(
+                id,
+                node.incarnation(),
+                node.directoryId(),
+                node.endpoints(),
+                node.clusterAddress(),
+                null,
+                node.featureLevel(),
+                node.knownEpoch(),
+                false,
+                Set.of(),
+                new SyncedTopics(true, Set.of()));
     }
 
     public static long epoch(int id, ClusterImage image) {

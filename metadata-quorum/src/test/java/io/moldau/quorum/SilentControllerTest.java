@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.grpc.stub.StreamObserver;
 import io.moldau.metadata.Images;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.proto.cluster.HeartbeatResponse;
 import io.moldau.proto.cluster.SessionRequest;
 import io.moldau.proto.cluster.SessionsGrpc.SessionsImplBase;
@@ -133,6 +134,7 @@ class SilentControllerTest {
                         null,
                         true,
                         Set.of(),
+                        SyncedTopics.NONE,
                         (_, _) -> false,
                         List.of()),
                 node.quorum()::appliedIndex,

@@ -18,6 +18,7 @@ import io.moldau.metadata.MetadataCommand.ReportedLog;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.election.LogRange;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.quorum.controller.ControllerSettings;
 import io.moldau.quorum.controller.HealthSettings;
 import io.moldau.quorum.session.NodeRegistration;
@@ -128,6 +129,7 @@ class ThreeNodeControllerTest {
                                 null,
                                 clean,
                                 Set.of(),
+                                SyncedTopics.NONE,
                                 isLogMissing,
                                 List.of()),
                         node.quorum()::appliedIndex,

@@ -10,6 +10,7 @@ public final class RecoveryLoss {
     private final @Nullable LogCorruption unreadable;
     private final Runnable checkpoint;
     private volatile long endOffset;
+    private volatile long lostHighWatermark;
 
     RecoveryLoss(LoadedLog loaded, Runnable checkpoint) {
         this.truncated = loaded.corruption();
@@ -39,6 +40,16 @@ public final class RecoveryLoss {
     /// if there are none.
     public long endOffset() {
         return endOffset;
+    }
+
+    /// Records the checkpointed high watermark, if recovery found fewer records.
+    public void recordLostHighWatermark(long offset) {
+        lostHighWatermark = offset;
+    }
+
+    /// Returns the offset of [#recordLostHighWatermark], or 0.
+    public long lostHighWatermark() {
+        return lostHighWatermark;
     }
 
     /// Clears the recorded loss after the cluster has learned of it. Until then, every process that

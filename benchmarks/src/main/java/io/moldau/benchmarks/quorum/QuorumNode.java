@@ -4,6 +4,7 @@ import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.NodeMemory;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.quorum.MetadataQuorum;
@@ -79,6 +80,7 @@ final class QuorumNode implements LocalNode {
                         null,
                         true,
                         Set.of(),
+                        SyncedTopics.NONE,
                         (_, _) -> false,
                         List.of());
         this.session =

@@ -16,8 +16,8 @@ import org.apache.kafka.common.Uuid;
 /// Injects the disk faults that can lose records.
 ///
 /// An acknowledged record is on at least `min.insync.replicas` nodes, so fewer than that many nodes
-/// may lose data at the same time. A node that restarts after an unclean shutdown counts toward
-/// that limit until it rejoins the ISR.
+/// may lose data at the same time. A node that restarts after such a fault counts toward that limit
+/// until it rejoins the ISR. A power failure does not count if the topics are synced.
 final class DataLossFaults {
     private final SimCluster cluster;
     private final ProcessFaults processFaults;
@@ -173,7 +173,6 @@ final class DataLossFaults {
     }
 
     void loseData(SimNode node, SimRandom random, SimFault fault) {
-
         boolean keepsAcknowledgedRecords =
                 cluster.scenario().flushesBeforeAck() && fault == SimFault.POWER_LOSS;
         if (!node.isAlive()
@@ -186,11 +185,13 @@ final class DataLossFaults {
             cluster.context().mark(Mark.LAST_METADATA_DISK_IS_SPARED, true);
             return;
         }
-        Arrays.fill(mayLackData[node.id()], true);
         switch (fault) {
             case TRUNCATION -> node.truncateLogs();
             case DISK_LOSS -> node.loseDisk();
             default -> node.losePower();
+        }
+        if (!keepsAcknowledgedRecords || !node.disk().hasListedAllAsSynced()) {
+            Arrays.fill(mayLackData[node.id()], true);
         }
         if (cluster.scenario().faultIntervalsMs().containsKey(SimFault.CRASH_LOOP)
                 && random.chance(0.5)) {
@@ -201,13 +202,26 @@ final class DataLossFaults {
         }
     }
 
-    /// A node returns at once, soon, or so late that the others may go on without it.
+    /// A node returns at once, soon, or so late that the others may go on without it. If the topics
+    /// are synced, one may return with an empty disk.
     void cutPower(SimRandom random) {
+        var scenario = cluster.scenario();
         for (var node : cluster.nodes()) {
-            Arrays.fill(mayLackData[node.id()], true);
             node.losePower();
+            if (!scenario.flushesBeforeAck() || !node.disk().hasListedAllAsSynced()) {
+                Arrays.fill(mayLackData[node.id()], true);
+            }
             processFaults.restartIn(
                     node, random.chance(0.2) ? random.between(500, 3000) : random.between(1, 300));
+        }
+        var node = cluster.randomNode(random);
+        if (scenario.has(SimFault.DISK_LOSS)
+                && random.chance(0.5)
+                && canLoseData(node.id())
+                && !isLastQuorumMember(node)) {
+            cluster.context().mark(Mark.POWER_CUT_DESTROYS_DISK, true);
+            Arrays.fill(mayLackData[node.id()], true);
+            node.loseDisk();
         }
     }
 

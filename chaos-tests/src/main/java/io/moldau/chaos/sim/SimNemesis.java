@@ -55,6 +55,16 @@ final class SimNemesis {
         for (var fault : scenario.faults()) {
             schedule(fault, new SimRandom(scenario.seed(), fault.name().hashCode()));
         }
+        if (scenario.switchesCaching()) {
+            switchCaching(new SimRandom(scenario.seed(), 12_603));
+        }
+    }
+
+    private void switchCaching(SimRandom random) {
+        if (!healed) {
+            admin.changeCaching(random);
+            cluster.schedule(random.between(20, 600), () -> switchCaching(random));
+        }
     }
 
     private void schedule(SimFault fault, SimRandom random) {

@@ -33,7 +33,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Runs one seed in two phases. The first injects faults and checks safety; the second stops the
-/// faults and checks liveness. Some seeds add a [LastingFaultPhase], and recover once more.
+/// faults and checks liveness. Some seeds add a [LastingFaultPhase] or a [PowerCutPhase], and
+/// recover once more.
 public final class Simulation {
     /// The time allowed for recovery. It covers the backoff for reopening a log after repeated disk
     /// errors, which is at most one minute.
@@ -209,6 +210,9 @@ public final class Simulation {
         }
         awaitRecovery(loadEndMs - faultPhaseMs);
         cluster.scenario().lastingFault().ifPresent(this::runLastingFault);
+        if (cluster.scenario().endsWithPowerCut()) {
+            runPowerCut();
+        }
         if (SimTiering.replacesLeader(cluster.scenario())) {
             tiering.electReplicaWithoutRecords(() -> awaitRecovery(0));
             producers.forEach(SimProducer::retryLastBatch);
@@ -244,6 +248,13 @@ public final class Simulation {
         compaction.resumeForLastingFault();
         phase.run();
         compaction.stop();
+        groups.heal();
+        awaitRecovery(awaitIdleBalancer(cluster.scheduler().nowMs()) - startMs);
+    }
+
+    private void runPowerCut() {
+        long startMs = cluster.scheduler().nowMs();
+        producers.addAll(new PowerCutPhase(cluster).run());
         groups.heal();
         awaitRecovery(awaitIdleBalancer(cluster.scheduler().nowMs()) - startMs);
     }

@@ -55,6 +55,11 @@ public enum ReplicationMutant implements MutationHooks {
     /// Acknowledges records before the sync that the topic requires.
     ACKNOWLEDGES_BEFORE_THE_SYNC(
             ReplicationMutant::leaderAckingUnflushed, ReplicationMutant::followerAckingUnflushed),
+    /// Only the followers do that, so that the leader's disk hides the bug if it survives.
+    FOLLOWERS_ACKNOWLEDGE_BEFORE_THE_SYNC(null, ReplicationMutant::followerAckingUnflushed),
+    /// Commits without a synced replica that has lost power, before the quorum knows that the
+    /// leader has survived.
+    COMMITS_ON_AN_UNCONFIRMED_ISR(ReplicationMutant::unconfirmedIsr, null),
     /// Reports a sync as complete before the data is durable.
     COMPLETES_SYNCS_EARLY(null, null) {
 
@@ -286,6 +291,15 @@ public enum ReplicationMutant implements MutationHooks {
             @Override
             boolean hasMinIsr() {
                 return true;
+            }
+        };
+    }
+
+    private static LeaderReplica unconfirmedIsr(LeaderArgs args) {
+        return new CorrectLeader(args) {
+            @Override
+            boolean needsConfirmation() {
+                return false;
             }
         };
     }

@@ -24,7 +24,12 @@ class MutantTest {
     private static final int SEED_BUDGET = Integer.getInteger("moldau.mutant.seeds", 2000);
 
     @ParameterizedTest
-    @EnumSource(mode = Mode.EXCLUDE, names = "IGNORES_NODE_EPOCHS") // In NamedScenarioTest.
+    @EnumSource(
+            mode = Mode.EXCLUDE,
+            names = {
+                "IGNORES_NODE_EPOCHS",
+                "COMMITS_ON_AN_UNCONFIRMED_ISR"
+            }) // In NamedScenarioTest.
     void detectsReplicationMutant(ReplicationMutant mutant) {
         assertDetected(mutant, _ -> true);
     }

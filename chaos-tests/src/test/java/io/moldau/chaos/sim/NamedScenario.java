@@ -77,6 +77,19 @@ enum NamedScenario {
             Mark.ELECTION_COMPARES_RECORDS,
             Mark.COMMITTED_OFFSET_IS_BEYOND_LOG,
             Mark.ELECTION_OMITS_ABSENT_REPLICA),
+    POWER_CUTS_WITH_SWITCHED_CACHING(
+            shape(3, 2, POWER_CUTS).where(Scenario::switchesCaching).faults(800, POWER_CUT),
+            Mark.SWITCHED_TOPIC_COUNTS_AS_SYNCED),
+    SYNCED_POWER_CUTS_WITH_LOST_DISKS(
+            shape(3, 2, POWER_CUTS).flushing().faults(800, POWER_CUT).faults(10_000, DISK_LOSS),
+            Mark.POWER_CUT_DESTROYS_DISK,
+            Mark.FORMER_LEADER_NEVER_RETURNS),
+    SYNCED_POWER_CUTS_WITH_TWO_REPLICAS(
+            shape(2, 1, POWER_CUTS)
+                    .flushing()
+                    .faults(1_500, POWER_CUT)
+                    .faults(300, POWER_LOSS, COMMAND_LOSS),
+            Mark.FORMER_LEADER_NEVER_RETURNS),
     POWER_LOSSES_WITH_PARTITIONS(
             shape(2, 2).faults(200, POWER_LOSS, PARTITION), Mark.FOLLOWER_RESTARTS_UNNOTICED),
     OFFSETS_PARTITION_WITHOUT_LEADER(

@@ -68,6 +68,17 @@ class NamedScenarioTest {
         assertThat(failure).get().asString().contains("acknowledged record missing", "is elected");
     }
 
+    @ParameterizedTest
+    @Tag(Tier.FULL)
+    @CsvSource({
+        "SYNCED_POWER_CUTS_WITH_LOST_DISKS, ACKNOWLEDGES_BEFORE_THE_SYNC",
+        "SYNCED_POWER_CUTS_WITH_LOST_DISKS, FOLLOWERS_ACKNOWLEDGE_BEFORE_THE_SYNC",
+        "SYNCED_POWER_CUTS_WITH_TWO_REPLICAS, COMMITS_ON_AN_UNCONFIRMED_ISR"
+    })
+    void detectsALossInASyncedTopic(NamedScenario named, ReplicationMutant mutant) {
+        assertThat(firstFailure(named, mutant)).get().asString().contains("committed");
+    }
+
     @Test
     @Tag(Tier.FULL)
     void detectsALeaderThatIgnoresARestartOfItsFollower() {

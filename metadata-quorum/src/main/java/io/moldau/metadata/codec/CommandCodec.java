@@ -55,6 +55,7 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.TopicCommits;
 import io.moldau.metadata.TopicPartitions;
 import io.moldau.metadata.balancer.command.BalancerCodec;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.metadata.share.command.ShareGroupCodec;
 import io.moldau.metadata.streams.command.StreamsGroupCodec;
 import io.moldau.proto.metadata.Command;
@@ -316,6 +317,9 @@ public final class CommandCodec {
                                 .add(id.partition()));
         intact.forEach((topicId, partitions) ->
                 proto.addIntactBuilder().setTopicId(toProto(topicId)).addAllPartitions(partitions));
+        if (!register.synced().equals(SyncedTopics.NONE)) {
+            proto.setSynced(ComparisonCodec.encode(register.synced()));
+        }
         return proto.build();
     }
 
@@ -336,7 +340,8 @@ public final class CommandCodec {
                 proto.getFeatureLevel(),
                 proto.getKnownEpoch(),
                 proto.getClean(),
-                PartitionId.copyOf(intact));
+                PartitionId.copyOf(intact),
+                ComparisonCodec.decode(proto.getSynced()));
     }
 
     private static io.moldau.proto.metadata.CreateTopic encode(CreateTopic create) {

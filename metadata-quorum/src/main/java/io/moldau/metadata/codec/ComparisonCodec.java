@@ -10,7 +10,9 @@ import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.election.LogReport;
 import io.moldau.metadata.election.PossibleLoss;
+import io.moldau.metadata.election.SyncedTopics;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /// Converts the commands and the state of elections that compare logs to and from their protobuf
@@ -78,6 +80,7 @@ final class ComparisonCodec {
         var proto =
                 io.moldau.proto.metadata.LogComparison.newBuilder()
                         .addAllLastInSync(comparison.lastInSync())
+                        .addAllSynced(comparison.synced())
                         .setRequested(comparison.isRequested());
         if (comparison.retainedLeadership() != null) {
             proto.setRetainedLeadership(encode(comparison.retainedLeadership()));
@@ -106,6 +109,7 @@ final class ComparisonCodec {
                                         each.getTimestampMs()));
         return new LogComparison(
                 List.copyOf(proto.getLastInSyncList()),
+                List.copyOf(proto.getSyncedList()),
                 reports.toList(),
                 proto.getRequested(),
                 proto.hasRetainedLeadership() ? decode(proto.getRetainedLeadership()) : null);
@@ -117,6 +121,7 @@ final class ComparisonCodec {
                         .setDeletedUpTo(log.deletedUpTo())
                         .setHighWatermark(log.highWatermark())
                         .setEndOffset(log.endOffset())
+                        .setLostUpTo(log.lostUpTo())
                         .setUnstableOffsets(log.endOffset() - log.stableOffset());
         log.epochs()
                 .forEach(each ->
@@ -135,7 +140,8 @@ final class ComparisonCodec {
                 proto.getHighWatermark(),
                 proto.getEndOffset() - proto.getUnstableOffsets(),
                 proto.getEndOffset(),
-                epochs.toList());
+                epochs.toList(),
+                proto.getLostUpTo());
     }
 
     private static io.moldau.proto.metadata.FormerLeadership encode(FormerLeadership former) {
@@ -158,6 +164,7 @@ final class ComparisonCodec {
                 .setLeaderEpoch(loss.leaderEpoch())
                 .setDeletedUpTo(loss.deletedUpTo())
                 .setTimestampMs(loss.timestampMs())
+                .setRuledOut(loss.isRuledOut())
                 .build();
     }
 
@@ -167,6 +174,23 @@ final class ComparisonCodec {
                 proto.getEndOffset(),
                 proto.getLeaderEpoch(),
                 proto.getDeletedUpTo(),
-                proto.getTimestampMs());
+                proto.getTimestampMs(),
+                proto.getRuledOut());
+    }
+
+    static io.moldau.proto.metadata.SyncedTopics encode(SyncedTopics topics) {
+        return io.moldau.proto.metadata.SyncedTopics.newBuilder()
+                .setByDefault(topics.byDefault())
+                .addAllExceptions(
+                        topics.exceptions().stream().sorted().map(ProtoValues::toProto).toList())
+                .build();
+    }
+
+    static SyncedTopics decode(io.moldau.proto.metadata.SyncedTopics proto) {
+        return new SyncedTopics(
+                proto.getByDefault(),
+                proto.getExceptionsList().stream()
+                        .map(ProtoValues::fromProto)
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 }

@@ -5,7 +5,10 @@ import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.ComparisonCommand;
 import io.moldau.metadata.MetadataCommand.EndComparisons;
 import io.moldau.metadata.MetadataCommand.ReportLogs;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.election.LogReport;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,6 +38,21 @@ public final class ComparisonDecisions {
                             change(each, image, edit, PartitionChange::withoutAbsentReplicas));
         }
         return Decision.done(edit.build());
+    }
+
+    /// Makes the last elections of these partitions warn. A committed offset was beyond the elected
+    /// log, so a consumer may have read records that a disk has lost although it had synced them.
+    public static ClusterImage withLossesIn(List<PartitionId> partitions, ClusterImage image) {
+        var edit = new PartitionsEdit(image);
+        for (var id : partitions) {
+            var topic = Objects.requireNonNull(image.topic(id.topicId()));
+            var partition = edit.get(topic, id.partition());
+            var loss = partition.possibleLoss();
+            if (loss != null && loss.isRuledOut()) {
+                edit.set(topic, id.partition(), partition.withPossibleLoss(loss.notRuledOut()));
+            }
+        }
+        return edit.build();
     }
 
     private static void change(

@@ -4,6 +4,7 @@ import io.moldau.metadata.election.BestLog;
 import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.LogReport;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class ComparisonEdit {
     private final Set<Integer> lastInSync = new TreeSet<>();
+    private final Set<Integer> synced = new TreeSet<>();
     private final Map<Integer, LogReport> reports = new TreeMap<>();
     private boolean isRequested;
     private boolean hasWaitEnded;
@@ -26,14 +28,30 @@ final class ComparisonEdit {
     ComparisonEdit(@Nullable LogComparison before) {
         if (before != null) {
             lastInSync.addAll(before.lastInSync());
+            synced.addAll(before.synced());
             before.reports().forEach(report -> reports.put(report.nodeId(), report));
             isRequested = before.isRequested();
             retainedLeadership = before.retainedLeadership();
         }
     }
 
+    static ComparisonEdit ofSynced(Collection<Integer> synced) {
+        return new ComparisonEdit(LogComparison.of(synced, synced));
+    }
+
     Set<Integer> lastInSync() {
         return lastInSync;
+    }
+
+    /// Only those count that are also in [#lastInSync()].
+    Set<Integer> synced() {
+        synced.retainAll(lastInSync);
+        return synced;
+    }
+
+    void addSynced(int nodeId) {
+        lastInSync.add(nodeId);
+        synced.add(nodeId);
     }
 
     void request() {
@@ -50,6 +68,11 @@ final class ComparisonEdit {
 
     /// A replica that was killed since its last report no longer knows the former leadership.
     void add(LogReport report) {
+        var earlier = reports.get(report.nodeId());
+        if (report.log().lostUpTo() > 0
+                || (earlier != null && earlier.log().endOffset() > report.log().endOffset())) {
+            synced.remove(report.nodeId());
+        }
         reports.merge(
                 report.nodeId(),
                 report,
@@ -76,6 +99,7 @@ final class ComparisonEdit {
     LogComparison build() {
         return new LogComparison(
                 List.copyOf(lastInSync),
+                List.copyOf(synced()),
                 List.copyOf(reports.values()),
                 isRequested,
                 retainedLeadership);
@@ -112,14 +136,11 @@ final class ComparisonEdit {
                     (isUnclean || lastInSync.stream().anyMatch(reports::containsKey))
                             && (hasAll
                                     || (hasWaitEnded
-                                            && mayOmitAbsentReplicas(
-                                                    former, elr, lastLeader, rules)));
+                                            && (hasEnoughSynced(replicas, elr, rules)
+                                                    || mayOmitAbsentReplicas(
+                                                            former, elr, lastLeader, rules))));
         }
-        var candidates =
-                reports.values().stream()
-                        .filter(report ->
-                                !(isUnclean && hasWaitEnded) || rules.eligible(report.nodeId()))
-                        .toList();
+        var candidates = candidates(rules, isUnclean);
         return isDue && !candidates.isEmpty()
                 ? BestLog.of(
                         candidates,
@@ -128,16 +149,50 @@ final class ComparisonEdit {
                 : null;
     }
 
-    /// The leader from before the crash must have answered. An absent member of the ELR may be
-    /// intact, so one failure must not suffice to lose its records: as many members of the former
-    /// ISR as a commit needs, and at least two, must have answered after a possible loss.
+    private List<LogReport> candidates(PartitionRules rules, boolean isUnclean) {
+        return reports.values().stream()
+                .filter(report -> !(isUnclean && hasWaitEnded) || rules.eligible(report.nodeId()))
+                .toList();
+    }
+
+    /// Returns true if a synced replica was a candidate for `best`, and no replica knows of a
+    /// committed record beyond it.
+    boolean rulesOutLoss(BestLog best, PartitionRules rules, boolean isUnclean) {
+        return candidates(rules, isUnclean).stream()
+                        .anyMatch(report -> synced().contains(report.nodeId()))
+                && reports.values().stream()
+                        .map(LogReport::log)
+                        .allMatch(log ->
+                                Math.max(log.highWatermark(), log.lostUpTo()) <= best.endOffset());
+    }
+
+    /// A synced replica has all committed records, unless its disk was restored from a snapshot or
+    /// ignores syncs. That one failure must not suffice to lose what an absent replica has: as many
+    /// replicas as a commit needs must have answered after a crash.
+    private boolean hasEnoughSynced(
+            List<Integer> replicas, List<Integer> elr, PartitionRules rules) {
+        long crashes =
+                reports.values().stream()
+                        .filter(report ->
+                                synced().contains(report.nodeId()) || report.former() != null)
+                        .count();
+        return synced().stream().anyMatch(reports::containsKey)
+                && ((elr.isEmpty() && reports.keySet().containsAll(lastInSync))
+                        || crashes >= rules.minIsr(replicas.size()));
+    }
+
+    /// The leader from before the crash must have answered. An absent replica that is synced or in
+    /// the ELR may be complete, so one failure must not suffice to lose its records: as many
+    /// members of the former ISR as a commit needs, and at least two, must have answered after a
+    /// possible loss.
     private boolean mayOmitAbsentReplicas(
             @Nullable FormerLeadership former,
             List<Integer> elr,
             List<Integer> lastLeader,
             PartitionRules rules) {
+        boolean omitsComplete = !elr.isEmpty() || !reports.keySet().containsAll(synced());
         if (former == null) {
-            return elr.isEmpty() && lastLeader.stream().anyMatch(reports::containsKey);
+            return !omitsComplete && lastLeader.stream().anyMatch(reports::containsKey);
         }
         long losses =
                 reports.values().stream()
@@ -145,6 +200,6 @@ final class ComparisonEdit {
                                 report.former() != null && former.isr().contains(report.nodeId()))
                         .count();
         return reports.containsKey(former.leader())
-                && (elr.isEmpty() || losses >= Math.max(2, rules.configuredMinIsr()));
+                && (!omitsComplete || losses >= Math.max(2, rules.configuredMinIsr()));
     }
 }

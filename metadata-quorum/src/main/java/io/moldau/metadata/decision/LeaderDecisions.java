@@ -103,6 +103,9 @@ public final class LeaderDecisions {
         }
         var rules = PartitionRules.of(topic.name(), image);
         var change = new PartitionChange(topic, command.partition(), partition, rules);
+        if (command.recordsLost() && partition.syncedReplicas().contains(command.nodeId())) {
+            change.withoutUnclean(command.nodeId());
+        }
         var changed =
                 (inIsrOrElr
                                 ? change.withoutFailed(command.nodeId(), command.recordsLost())

@@ -20,6 +20,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.SyncedTopics;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
@@ -62,6 +63,10 @@ public final class NodeDecisions {
                 sameDisk && image.supports(FeatureLevel.REPLICA_REPAIRS)
                         ? command.intact()
                         : Set.of();
+        var synced =
+                sameDisk && image.supports(FeatureLevel.DURABLE_WRITES)
+                        ? command.synced()
+                        : SyncedTopics.NONE;
         int id = command.nodeId();
         var after =
                 BulkPartitionUpdate.applyOnNode(
@@ -73,12 +78,14 @@ public final class NodeDecisions {
                                 change.withoutLostLog(id);
                             } else if (command.clean() || intact.contains(change.partition())) {
                                 change.without(id);
+                            } else if (synced.contains(change.partition().topicId())) {
+                                change.withoutSynced(id);
                             } else {
                                 change.withoutUnclean(id);
                             }
                         });
         if (!sameDisk || !command.clean()) {
-            after = TrashDecisions.withoutNode(after, id, !sameDisk, intact);
+            after = TrashDecisions.withoutNode(after, id, !sameDisk, intact, synced);
         }
         return accepted(after, new Outcome.NodeRegistered(nodeEpoch));
     }
@@ -203,7 +210,8 @@ public final class NodeDecisions {
                         .balancer(image.balancer().withoutNode(node.id()));
         return done(
                 removeFromAllIsrs(
-                        TrashDecisions.withoutNode(edit.build(), node.id(), true, Set.of()),
+                        TrashDecisions.withoutNode(
+                                edit.build(), node.id(), true, Set.of(), SyncedTopics.NONE),
                         node.id()));
     }
 

@@ -54,6 +54,7 @@ public final class PartitionChange {
     private int failedNode = NO_LEADER;
     private int lostLogNode = NO_LEADER;
     private boolean isUncleanRequested;
+    private boolean isIsrConfirmed;
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
     private @Nullable PossibleLoss possibleLoss;
@@ -112,6 +113,7 @@ public final class PartitionChange {
     /// in-flight proposal from the previous epoch.
     PartitionChange isr(List<Integer> members) {
         isr = members;
+        isIsrConfirmed = true;
         bumpPartitionEpoch = true;
         return this;
     }
@@ -128,8 +130,18 @@ public final class PartitionChange {
         excludedFromElr.add(nodeId);
         if (comparison != null) {
             comparison.removeReport(nodeId);
+            comparison.synced().remove(nodeId);
         }
         return without(nodeId);
+    }
+
+    /// Like [#withoutUnclean], for a node that had synced all records that it has acknowledged.
+    PartitionChange withoutSynced(int nodeId) {
+        withoutUnclean(nodeId);
+        if (comparesLogs() && before.hasCommittedRecordsOn(nodeId)) {
+            comparison().addSynced(nodeId);
+        }
+        return this;
     }
 
     /// Removes a node that has lost its whole log. If it is the only replica, it remains the last
@@ -279,9 +291,12 @@ public final class PartitionChange {
                     : comparison.build();
         }
         comparison.lastInSync().removeAll(isr);
-        return isr.size() >= effectiveMinIsr() || comparison.lastInSync().isEmpty()
+        if (isr.size() >= effectiveMinIsr()) {
+            comparison.lastInSync().retainAll(List.copyOf(comparison.synced()));
+        }
+        return comparison.lastInSync().isEmpty()
                 ? null
-                : LogComparison.of(comparison.lastInSync());
+                : LogComparison.of(comparison.lastInSync(), comparison.synced());
     }
 
     private boolean isUnchanged() {
@@ -329,11 +344,16 @@ public final class PartitionChange {
 
     /// Updates the ELR. While the ISR is smaller than `min.insync.replicas`, the high watermark
     /// does not advance, so replicas that leave the ISR still have all committed records. Once the
-    /// ISR is large enough, only its members are known to have them.
+    /// ISR is large enough, only its members are known to have them, and the synced replicas until
+    /// the leader has confirmed it.
     private void updateElr() {
         if (isr.size() >= effectiveMinIsr()) {
             elr = List.of();
-            comparison = null;
+            var synced =
+                    comparison == null || isIsrConfirmed
+                            ? List.<Integer>of()
+                            : intersect(List.copyOf(comparison.synced()), replicas);
+            comparison = synced.isEmpty() ? null : ComparisonEdit.ofSynced(synced);
             return;
         }
         var eligible = new ArrayList<Integer>();
@@ -429,9 +449,16 @@ public final class PartitionChange {
         if (best == null || owner.isEmpty()) {
             return NO_LEADER;
         }
+        boolean isComplete = edit.rulesOutLoss(best, rules, isUnclean);
         possibleLoss =
-                PossibleLoss.of(best, before.leaderEpoch() + 1, edit.timestampMs(), possibleLoss);
-        comparison = null;
+                PossibleLoss.of(
+                        best,
+                        before.leaderEpoch() + 1,
+                        edit.timestampMs(),
+                        isComplete,
+                        possibleLoss);
+        // The other synced replicas succeed the winner if its disk fails before they have rejoined.
+        comparison = isComplete ? ComparisonEdit.ofSynced(edit.synced()) : null;
         elr = List.of(); // Its log becomes authoritative.
         return electAsOnlyIsrMember(owner.getAsInt());
     }

@@ -24,6 +24,8 @@ import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.TopicTrash;
 import io.moldau.metadata.TrashedTopic;
 import io.moldau.metadata.collection.HashTrie;
+import io.moldau.metadata.election.LogComparison;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.share.SharePartitionImage;
 import java.util.Comparator;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -238,8 +241,13 @@ public final class TrashDecisions {
     ///
     /// @param lostLog true if the node has lost all records, false if at most unflushed ones
     /// @param intact the partitions of which the node has lost nothing
+    /// @param synced the topics of which it had synced all acknowledged records
     static ClusterImage withoutNode(
-            ClusterImage image, int nodeId, boolean lostLog, Set<PartitionId> intact) {
+            ClusterImage image,
+            int nodeId,
+            boolean lostLog,
+            Set<PartitionId> intact,
+            SyncedTopics synced) {
         if (image.trash().all().isEmpty()) {
             return image;
         }
@@ -251,7 +259,11 @@ public final class TrashDecisions {
                             .mapToObj(i ->
                                     intact.contains(new PartitionId(trashed.id(), i))
                                             ? before.get(i)
-                                            : withoutNode(before.get(i), nodeId, lostLog))
+                                            : withoutNode(
+                                                    before.get(i),
+                                                    nodeId,
+                                                    lostLog,
+                                                    synced.contains(trashed.id())))
                             .toList();
             trash =
                     trash.with(
@@ -261,9 +273,16 @@ public final class TrashDecisions {
     }
 
     /// Keeps a last known leader, which is elected if the ISR and the ELR become empty.
-    private static PartitionImage withoutNode(PartitionImage before, int nodeId, boolean lostLog) {
+    private static PartitionImage withoutNode(
+            PartitionImage before, int nodeId, boolean lostLog, boolean isSynced) {
         if (!before.replicas().contains(nodeId)) {
             return before;
+        }
+        var synced = new TreeSet<>(before.syncedReplicas());
+        if (isSynced && before.hasCommittedRecordsOn(nodeId)) {
+            synced.add(nodeId);
+        } else {
+            synced.remove(nodeId);
         }
         boolean mayLead = !lostLog || before.replicas().size() == 1;
         var lastKnown =
@@ -282,7 +301,7 @@ public final class TrashDecisions {
                 lastKnown,
                 before.addingReplicas(),
                 before.removingReplicas(),
-                null,
+                synced.isEmpty() ? null : LogComparison.of(synced, synced),
                 before.possibleLoss(),
                 before.removals());
     }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param lastInSync the replicas that had all committed records before they may have lost the end
 ///   of their logs. Nothing has been committed since
+/// @param synced those of them that had synced all of these records, and know of no loss. As long
+///   as there is one, a leader commits nothing, even if its ISR is large enough. It must first
+///   confirm that ISR, which shows that it has not crashed too
 /// @param reports the answers in the current leader epoch, sorted by node ID
 /// @param isRequested whether an operator has requested an unclean election
 /// @param retainedLeadership the [#formerLeadership()] of reports that have ended. After a second
@@ -17,11 +20,17 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record LogComparison(
         List<Integer> lastInSync,
+        List<Integer> synced,
         List<LogReport> reports,
         boolean isRequested,
         @Nullable FormerLeadership retainedLeadership) {
     public static LogComparison of(Collection<Integer> lastInSync) {
-        return new LogComparison(List.copyOf(lastInSync), List.of(), false, null);
+        return of(lastInSync, List.of());
+    }
+
+    public static LogComparison of(Collection<Integer> lastInSync, Collection<Integer> synced) {
+        return new LogComparison(
+                List.copyOf(lastInSync), List.copyOf(synced), List.of(), false, null);
     }
 
     public @Nullable LogReport reportOf(int nodeId) {

@@ -9,22 +9,38 @@ import org.jspecify.annotations.NullMarked;
 /// @param highWatermark the last one that the replica has stored
 /// @param stableOffset where the first transaction without a marker starts, or the end offset
 /// @param epochs the last [#EPOCHS_MAX] epochs that have records, the oldest first
+/// @param lostUpTo the end of the records that the replica knows it has lost or cannot read, or 0
 @NullMarked
 public record LogRange(
         long deletedUpTo,
         long highWatermark,
         long stableOffset,
         long endOffset,
-        List<Epoch> epochs) {
+        List<Epoch> epochs,
+        long lostUpTo) {
     public static final int EPOCHS_MAX = 16;
 
-    /// Describes a log without an open transaction.
+    /// Describes a log without a known loss.
+    public LogRange(
+            long deletedUpTo,
+            long highWatermark,
+            long stableOffset,
+            long endOffset,
+            List<Epoch> epochs) {
+        this(deletedUpTo, highWatermark, stableOffset, endOffset, epochs, 0);
+    }
+
+    /// Describes a log without a known loss or an open transaction.
     public LogRange(long deletedUpTo, long highWatermark, long endOffset, List<Epoch> epochs) {
         this(deletedUpTo, highWatermark, endOffset, endOffset, epochs);
     }
 
     /// @param firstOffset the first offset of the epoch that the log still has
     public record Epoch(int epoch, long firstOffset) {}
+
+    public LogRange withLostUpTo(long offset) {
+        return new LogRange(deletedUpTo, highWatermark, stableOffset, endOffset, epochs, offset);
+    }
 
     boolean isEmpty() {
         return epochs.isEmpty();

@@ -11,24 +11,52 @@ import org.jspecify.annotations.Nullable;
 /// @param leaderEpoch the epoch of the elected leader
 /// @param deletedUpTo the offset below which another replica had deleted the records, so that the
 ///   leader must delete them too
+/// @param isRuledOut whether a synced replica took part, and nothing suggests that its disk has
+///   lost records
 @NullMarked
 public record PossibleLoss(
-        long firstOffset, long endOffset, int leaderEpoch, long deletedUpTo, long timestampMs) {
+        long firstOffset,
+        long endOffset,
+        int leaderEpoch,
+        long deletedUpTo,
+        long timestampMs,
+        boolean isRuledOut) {
     /// How long the loss is listed as a problem of the cluster.
     public static final long WARNING_MS = 7 * 86_400_000L;
 
     /// @param earlier the result of the previous such election, which the new one must not hide
     public static PossibleLoss of(
-            BestLog best, int leaderEpoch, long timestampMs, @Nullable PossibleLoss earlier) {
+            BestLog best,
+            int leaderEpoch,
+            long timestampMs,
+            boolean isRuledOut,
+            @Nullable PossibleLoss earlier) {
         long firstOffset = best.firstUncertainOffset();
-        if (earlier != null && earlier.isRecent(timestampMs)) {
-            firstOffset = Math.min(firstOffset, earlier.firstOffset);
+        if (earlier != null && earlier.needsWarning(timestampMs)) {
+            return new PossibleLoss(
+                    isRuledOut ? earlier.firstOffset : Math.min(firstOffset, earlier.firstOffset),
+                    best.endOffset(),
+                    leaderEpoch,
+                    best.deletedUpTo(),
+                    isRuledOut ? earlier.timestampMs : timestampMs,
+                    false);
         }
         return new PossibleLoss(
-                firstOffset, best.endOffset(), leaderEpoch, best.deletedUpTo(), timestampMs);
+                firstOffset,
+                best.endOffset(),
+                leaderEpoch,
+                best.deletedUpTo(),
+                timestampMs,
+                isRuledOut);
     }
 
-    public boolean isRecent(long nowMs) {
-        return nowMs - timestampMs < WARNING_MS;
+    /// Returns this result for the case that records are missing after all.
+    public PossibleLoss notRuledOut() {
+        return new PossibleLoss(
+                firstOffset, endOffset, leaderEpoch, deletedUpTo, timestampMs, false);
+    }
+
+    public boolean needsWarning(long nowMs) {
+        return !isRuledOut && nowMs - timestampMs < WARNING_MS;
     }
 }

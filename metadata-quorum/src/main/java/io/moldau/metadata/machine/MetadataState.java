@@ -13,6 +13,7 @@ import io.moldau.metadata.OffsetsBeyondLog;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
 import io.moldau.metadata.SubmittedCommand;
+import io.moldau.metadata.decision.ComparisonDecisions;
 import io.moldau.metadata.decision.FeatureLevelException;
 
 /// The complete state of the metadata quorum: the image and the committed offsets.
@@ -46,8 +47,11 @@ public final class MetadataState {
             throw new FeatureLevelException(decision.image().featureLevel());
         }
         offsets.apply(normalized, before);
-        OffsetsBeyondLog.lower(offsets, before, decision.image());
-        image = decision.image();
+        var lowered = OffsetsBeyondLog.lower(offsets, before, decision.image());
+        image =
+                lowered.isEmpty()
+                        ? decision.image()
+                        : ComparisonDecisions.withLossesIn(lowered, decision.image());
         return decision.outcome();
     }
 

@@ -9,6 +9,7 @@ import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.ComparisonDecisions;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.metadata.election.LogComparison;
+import io.moldau.metadata.election.PossibleLoss;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /// Ends the wait of elections that compare logs for the replicas that have not answered, and logs
 /// the results of such elections.
@@ -85,13 +87,7 @@ final class ComparisonTimer {
         var after = topic.partitions().get(index);
         var loss = after.possibleLoss();
         if (before != null && loss != null && !loss.equals(before.possibleLoss())) {
-            LOGGER.atWarn()
-                    .addKeyValue("partition", new TopicPartition(topic.name(), index))
-                    .addKeyValue("leader", after.leader())
-                    .addKeyValue("offset", loss.firstOffset())
-                    .addKeyValue("logEndOffset", loss.endOffset())
-                    .log(
-                            "elected the replica with the best log; acknowledged records from this offset on may be lost, and committed offsets beyond the log end offset were lowered");
+            logElection(new TopicPartition(topic.name(), index), after.leader(), loss);
         }
         var comparison = after.comparison();
         if (comparison == null
@@ -124,6 +120,21 @@ final class ComparisonTimer {
                         comparison,
                         sinceMs,
                         isUnclean ? Math.min(waitMs, UNCLEAN_WAIT_MS_MAX) : waitMs));
+    }
+
+    private static void logElection(TopicPartition name, int leader, PossibleLoss loss) {
+        var event =
+                LOGGER.atLevel(loss.isRuledOut() ? Level.INFO : Level.WARN)
+                        .addKeyValue("partition", name)
+                        .addKeyValue("leader", leader)
+                        .addKeyValue("logEndOffset", loss.endOffset());
+        if (loss.isRuledOut()) {
+            event.log("elected the replica with the best log, which has all acknowledged records");
+        } else {
+            event.addKeyValue("offset", loss.firstOffset())
+                    .log(
+                            "elected the replica with the best log; acknowledged records from this offset on may be lost, and committed offsets beyond the log end offset were lowered");
+        }
     }
 
     private boolean isDue(Wait wait, long nowMs) {

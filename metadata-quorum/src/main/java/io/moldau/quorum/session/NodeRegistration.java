@@ -6,6 +6,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.election.SyncedTopics;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// @param clusterAddress the node's inter-node address; `null` for a single node
 /// @param clean true if everything that the node had acknowledged is still on its disk
 /// @param intact if not `clean`, the replicas that still have everything
+/// @param synced if not `clean`, the topics of which a power failure cannot have taken anything
 /// @param isLogMissing returns true if the node certainly started without a log of the partition
 /// @param beforeSession commands that are committed after the registration and before the node
 ///   opens a session
@@ -32,6 +34,7 @@ public record NodeRegistration(
         @Nullable String rack,
         boolean clean,
         Set<PartitionId> intact,
+        SyncedTopics synced,
         BiPredicate<TopicPartition, Uuid> isLogMissing,
         List<MetadataCommand> beforeSession) {
 
@@ -46,6 +49,7 @@ public record NodeRegistration(
                 FeatureLevel.NEWEST,
                 knownEpoch,
                 clean,
-                intact);
+                intact,
+                synced);
     }
 }

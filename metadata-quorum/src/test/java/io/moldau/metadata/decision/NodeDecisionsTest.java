@@ -28,6 +28,7 @@ import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.Outcome.ControlledShutdownStarted;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.testing.Allocations;
 import java.util.List;
@@ -125,7 +126,8 @@ class NodeDecisionsTest {
                         FeatureLevel.NEWEST,
                         clean.knownEpoch(),
                         false,
-                        Set.of(new PartitionId(id(1), 0)));
+                        Set.of(new PartitionId(id(1), 0)),
+                        SyncedTopics.NONE);
 
         var raised = after(new RaiseFeatureLevel("", FeatureLevel.NEWEST), image);
         var registered = after(command, raised);

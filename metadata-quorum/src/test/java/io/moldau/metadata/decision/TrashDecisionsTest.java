@@ -206,6 +206,22 @@ class TrashDecisionsTest {
     }
 
     @Test
+    void aPowerFailureInTheTrashLosesNothingOfASyncedTopic() throws IOException {
+        accept(TRASH);
+        for (int id = 1; id <= 3; id++) {
+            accept(Images.syncedNode(id, 10 + id));
+            accept(unfence(id, state.image()));
+        }
+        restartFromSnapshot();
+
+        accept(RESTORE);
+
+        var elected = Images.afterReports(TOPIC, state.image(), 1, 2, 3).partition(TOPIC, 0);
+        assertThat(elected.leader()).isEqualTo(1);
+        assertThat(elected.possibleLoss().isRuledOut()).isTrue();
+    }
+
+    @Test
     void cleanRestartsKeepTheIsr() {
         accept(TRASH);
         for (int id = 1; id <= 3; id++) {

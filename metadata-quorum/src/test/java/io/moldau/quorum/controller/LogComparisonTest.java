@@ -72,6 +72,18 @@ class LogComparisonTest extends ControllerFixture {
         }
     }
 
+    private void restartSynced(int... nodes) {
+        for (int node : nodes) {
+            apply(Images.syncedNode(node, nowMs++));
+            sessions.put(node, open(node));
+            apply(Images.unfence(node, image));
+        }
+    }
+
+    private boolean warns() {
+        return partition().possibleLoss().needsWarning(1_000);
+    }
+
     private void fence(int node) {
         sessions.remove(node);
         apply(Images.fence(node, image));
@@ -101,7 +113,7 @@ class LogComparisonTest extends ControllerFixture {
         assertThat(partition().isr()).containsExactly(first);
         assertThat(partition().comparison()).isNull();
         assertThat(partition().possibleLoss())
-                .isEqualTo(new PossibleLoss(15, 20, partition().leaderEpoch(), 0, 1_000));
+                .isEqualTo(new PossibleLoss(15, 20, partition().leaderEpoch(), 0, 1_000, false));
     }
 
     @Test
@@ -129,6 +141,115 @@ class LogComparisonTest extends ControllerFixture {
         apply(new ElectLeaders(ElectionType.UNCLEAN, null));
 
         assertThat(partition().leader()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false", "2, true", "2, false"})
+    void syncedFollowersGoOnWithoutTheFormerLeaderAndWithoutAWarning(
+            String minIsr, boolean isFencedFirst) {
+        create(Map.of("min.insync.replicas", minIsr));
+        if (isFencedFirst) {
+            fence(1);
+        }
+        restartSynced(2, 3);
+        fence(1);
+        report(2, 20, BEFORE_CUT);
+        report(3, 10, BEFORE_CUT);
+
+        assertThat(leaderAfter(WAIT_MS - 200)).isEqualTo(NO_LEADER);
+        assertThat(leaderAfter(500)).isEqualTo(2);
+        assertThat(warns()).isFalse();
+    }
+
+    @Test
+    void theOtherSyncedReplicasSucceedAWinnerThatFailsAtOnce() {
+        create();
+        restartSynced(1, 2, 3);
+        image = Images.afterReports("t", image, 1, 2, 3);
+        assertThat(partition().isr()).containsExactly(1);
+
+        fence(1);
+        report(2, 5, BEFORE_CUT);
+        report(3, 5, BEFORE_CUT);
+
+        assertThat(leaderAfter(WAIT_MS + 300)).isEqualTo(2);
+    }
+
+    /// Node 1 has survived, and may have committed records on its own.
+    @Test
+    void syncedReplicasAreNotElectedOnceTheLeaderHasConfirmedItsIsr() {
+        create(Map.of("min.insync.replicas", "1"));
+        restartSynced(2, 3);
+        apply(
+                new MetadataCommand.AlterPartition(
+                        Images.id(99),
+                        0,
+                        partition().leaderEpoch(),
+                        partition().partitionEpoch(),
+                        List.of(new MetadataCommand.IsrMember(1, Images.epoch(1, image)))));
+
+        fence(1);
+
+        assertThat(partition().comparison()).isNull();
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+    }
+
+    /// If only node 2 has crashed, its disk may have been restored from a snapshot.
+    @ParameterizedTest
+    @CsvSource({"false, -1", "true, 2"})
+    void oneSyncedReplicaSufficesOnlyIfAnotherHasCrashedToo(boolean hasCrashed, int expected) {
+        create();
+        fence(3);
+        restartSynced(2, 3);
+        fence(1);
+        report(2, 10, new FormerLeadership(1, 1, List.of(1, 2)));
+        report(3, 5, hasCrashed ? BEFORE_CUT : null);
+
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(expected);
+    }
+
+    @Test
+    void aReplicaThatLeftTheIsrUnsyncedIsNotSyncedAfterItsNextCrash() {
+        create();
+        fence(1);
+        restart(2, 3);
+        restartSynced(2, 3);
+        report(2, 10, BEFORE_CUT);
+        report(3, 10, BEFORE_CUT);
+
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, false", "21, true"})
+    void syncedReplicasWarnIfOneKnowsOfRecordsBeyondTheBestLog(long lostUpTo, boolean expected) {
+        create();
+        restartSynced(1, 2, 3);
+        report(1, 20, BEFORE_CUT);
+        report(2, 20, BEFORE_CUT);
+
+        var log = new LogRange(0, 0, 5, List.of(new LogRange.Epoch(0, 0))).withLostUpTo(lostUpTo);
+        apply(Images.report(3, "t", log, BEFORE_CUT, image));
+
+        assertThat(warns()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, false", "21, true"})
+    void syncedReplicasWarnIfAGroupHasCommittedBeyondTheBestLog(long offset, boolean expected) {
+        create();
+        restartSynced(1, 2, 3);
+        report(1, 20, BEFORE_CUT);
+        report(2, 20, BEFORE_CUT);
+        var state = new MetadataState();
+        state.restoreImage(image);
+        var stored = new OffsetAndMetadata(offset, -1, "", 7, -1, Images.id(99));
+        state.offsetTable().restore("g", "t", Images.id(99), CommittedOffsetRows.of(0, stored));
+
+        state.apply(Images.report(3, "t", new LogRange(0, 0, 0, List.of()), BEFORE_CUT, image));
+
+        assertThat(state.image().partition("t", 0).possibleLoss().needsWarning(1_000))
+                .isEqualTo(expected);
     }
 
     /// Node 2 is only unreachable, and has every acknowledged record.
@@ -296,7 +417,7 @@ class LogComparisonTest extends ControllerFixture {
         create();
         restart(1, 2, 3);
         image = Images.afterReports("t", image, 1, 2, 3);
-        restart(partition().leader());
+        restartSynced(partition().leader());
         report(2, 10, BEFORE_CUT);
         assertThat(partition().comparison().reports()).hasSize(1);
         var state = new MetadataState();

@@ -316,6 +316,12 @@ public final class LogDirectory implements AutoCloseable {
         return log == null ? checkpoints.logStart(partition).orElse(0) : log.logStartOffset();
     }
 
+    /// Returns true if a checkpoint shows that the partition has had records here. Does no I/O.
+    public boolean hasCheckpointedRecords(TopicPartition partition) {
+        return checkpoints.recoveryPoint(partition).orElse(0) > 0
+                || checkpoints.highWatermark(partition) > 0;
+    }
+
     /// The offsets of a log's records; `end` is exclusive.
     public record OffsetRange(long start, long end) {}
 

@@ -62,6 +62,9 @@ record LogOpener(
             long flushed = checkpoints.recoveryPoint(partition).orElse(0);
             log.recoveryLoss().recordUpTo(Math.max(requiredEndOffset, flushed));
         }
+        if (checkpoints.highWatermark(partition) > log.logEndOffset()) {
+            log.recoveryLoss().recordLostHighWatermark(checkpoints.highWatermark(partition));
+        }
         log.cleaning().resumeAt(cleaned);
         return log;
     }

@@ -2,9 +2,6 @@ package io.moldau.broker.partition;
 
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.replication.stream.ReplicationTransport;
-import io.moldau.metadata.PartitionId;
-import io.moldau.metadata.election.FormerLeadership;
-import java.util.Map;
 
 /// Gives replication access to the other nodes. Thread-safe.
 public interface ClusterAccess {
@@ -13,9 +10,8 @@ public interface ClusterAccess {
     /// Returns the node epoch of this process's registration, or -1 if it has not registered yet.
     long nodeEpoch();
 
-    /// Returns the result of [FormerLeaderships#of] if this process started with a possible loss.
-    default Map<PartitionId, FormerLeadership> formerLeaderships() {
-        return Map.of();
+    default FormerLeaderships formerLeaderships() {
+        return FormerLeaderships.NONE;
     }
 
     /// Returns the factory of the leader and follower state machines.

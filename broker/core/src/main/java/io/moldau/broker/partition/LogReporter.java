@@ -1,5 +1,7 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.shard.Shard;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.ReportLogs;
 import io.moldau.metadata.MetadataCommand.ReportedLog;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.NullMarked;
 final class LogReporter {
     private static final int LOGS_PER_COMMAND = 2_000;
 
+    /// The replicas that join the ISR within this time share one write of [FormerLeaderships].
+    private static final long STORE_DELAY_MS = 200;
+
     private final ReplicaManager replicaManager;
     private final MetadataStore metadata;
     private final ClusterAccess cluster;
@@ -30,9 +35,20 @@ final class LogReporter {
         this.cluster = cluster;
     }
 
-    /// @param hasBeenInSync whether the replica has been in the ISR since the node started
-    void report(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {
-        var former = hasBeenInSync ? null : cluster.formerLeaderships().get(partition.id());
+    /// Must run on `shard`.
+    void onInSync(PartitionId partition, Shard shard) {
+        var leaderships = cluster.formerLeaderships();
+        if (leaderships.remove(partition)) {
+            var _ = shard.schedule(STORE_DELAY_MS, leaderships::store);
+        }
+    }
+
+    void report(ComparedPartition partition, LogRange found) {
+        var former = cluster.formerLeaderships().get(partition.id());
+        var log =
+                replicaManager.image().supports(FeatureLevel.DURABLE_WRITES)
+                        ? found
+                        : found.withLostUpTo(0);
         synchronized (this) {
             queued.put(partition.id(), new ReportedLog(partition, log, former));
             if (isInFlight) {

@@ -21,6 +21,7 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.PartitionRules;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.metadata.tier.TieredLogs;
 import java.util.Collection;
 import java.util.List;
@@ -68,6 +69,7 @@ public final class ReplicaManager {
     private volatile @Nullable RemoteLogs remoteLogs;
     private volatile ClusterImage image = ClusterImage.empty();
     private int recoveryThreads;
+    private @Nullable SyncedTopicsTracker syncedTopics;
 
     /// @param configOf returns the log config for a topic name
     /// @param minInsyncReplicasIn returns a partition's `min.insync.replicas` from the same image
@@ -93,6 +95,9 @@ public final class ReplicaManager {
     /// [LogManager#reconcile].
     public void start(ClusterImage initialImage) {
         logManager.reconcile(nodeId, initialImage);
+        if (syncedTopics != null) {
+            syncedTopics.load(initialImage);
+        }
         var recovery =
                 recoveryThreads == 0
                         ? LogRecoveryManager.NONE
@@ -107,6 +112,21 @@ public final class ReplicaManager {
     /// Must be called before [#start]. By default, each log is recovered on first use.
     public void setRecoveryThreads(int threads) {
         recoveryThreads = threads;
+    }
+
+    /// Makes the logs keep the [SyncedTopicsFile] true. Must be called before [#start].
+    ///
+    /// @param stored the content of that file
+    public SyncedTopicsTracker trackSyncedTopics(RestartFiles files, SyncedTopics stored) {
+        syncedTopics =
+                new SyncedTopicsTracker(
+                        this, files, stored, () -> configOf.apply("").acknowledgesFromPageCache());
+        return syncedTopics;
+    }
+
+    private LogConfig configOf(TopicPartition name, Uuid topicId) {
+        var config = configOf.apply(name.topic());
+        return syncedTopics == null ? config : syncedTopics.admit(name, topicId, config);
     }
 
     public AppendScheduler appendScheduler() {
@@ -190,6 +210,9 @@ public final class ReplicaManager {
         // role.
         image = after;
         awaitingEpoch.onImage(after);
+        if (syncedTopics != null && before.featureLevel() != after.featureLevel()) {
+            syncedTopics.requestUpdate();
+        }
         if (nodesDiffer) {
             peers.onNodesChanged(before, after);
         }
@@ -293,7 +316,7 @@ public final class ReplicaManager {
                 logManager,
                 index.writer,
                 traffic.of(name.topic()),
-                () -> configOf.apply(name.topic()),
+                () -> configOf(name, topicId),
                 this::image,
                 () -> remoteLogs,
                 view,
@@ -381,6 +404,9 @@ public final class ReplicaManager {
             removePartition(new TopicPartition(topic.name(), i), removal);
         }
         traffic.remove(topic.name());
+        if (syncedTopics != null && after.trash().get(topic.id()) == null) {
+            syncedTopics.onDeleted(topic.id());
+        }
     }
 
     private void removePartition(TopicPartition name, LogRemoval removal) {
@@ -526,6 +552,9 @@ public final class ReplicaManager {
     /// Applies changed broker configs to all open logs.
     public void reconfigureAll() {
         partitions.values().forEach(this::reconfigure);
+        if (syncedTopics != null) {
+            syncedTopics.requestUpdate();
+        }
     }
 
     /// Returns the partition, or null if it has no replica on this node.

@@ -225,8 +225,13 @@ public final class ReplicationService implements AutoCloseable {
         }
 
         @Override
-        public void reportLog(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {
-            logReporter.report(partition, log, hasBeenInSync);
+        public void reportLog(ComparedPartition partition, LogRange log) {
+            logReporter.report(partition, log);
+        }
+
+        @Override
+        public void onInSync(PartitionId partition, Shard shard) {
+            logReporter.onInSync(partition, shard);
         }
 
         @Override

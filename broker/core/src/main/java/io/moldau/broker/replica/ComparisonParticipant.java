@@ -35,7 +35,10 @@ final class ComparisonParticipant {
         if (!context.peers().isNodeRegistered()) {
             return;
         }
-        hasBeenInSync |= image.isr().contains(context.nodeId());
+        if (!hasBeenInSync && image.isr().contains(context.nodeId())) {
+            hasBeenInSync = true;
+            context.peers().onInSync(id(), context.shard());
+        }
         var comparison = image.comparison();
         if (comparison == null
                 || !image.isComparingLogs()
@@ -51,13 +54,22 @@ final class ComparisonParticipant {
         if (lacksCurrentReport(comparison)) {
             reportedEpoch = image.leaderEpoch();
             reportedAtMs = context.nowMs();
-            var id = new PartitionId(context.topicId(), context.name().partition());
             context.peers()
                     .reportLog(
-                            new ComparedPartition(id, reportedEpoch),
-                            rangeOf(log, view),
-                            hasBeenInSync);
+                            new ComparedPartition(id(), reportedEpoch),
+                            rangeOf(log, view).withLostUpTo(lostUpTo(log)));
         }
+    }
+
+    private PartitionId id() {
+        return new PartitionId(context.topicId(), context.name().partition());
+    }
+
+    /// A replica that has been in the ISR since its recovery has made up for what it lost then.
+    private long lostUpTo(PartitionLog log) {
+        var loss = log.recoveryLoss();
+        long missing = Math.max(loss.endOffset(), hasBeenInSync ? 0 : loss.lostHighWatermark());
+        return logHandle.corruption() == null ? missing : Math.max(missing, log.logEndOffset());
     }
 
     /// Returns true until the metadata has a report that matches the log.

@@ -422,6 +422,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         var loss = owner.view().image().possibleLoss();
         return hasCommittedFrom(offset)
                 || (loss != null
+                        && !loss.isRuledOut()
                         && first < log.logEndOffset()
                         && first >= loss.firstOffset()
                         && log.epochOf(first).orElse(-1) < loss.leaderEpoch());

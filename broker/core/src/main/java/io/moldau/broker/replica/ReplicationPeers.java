@@ -8,6 +8,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.election.LogRange;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -39,9 +40,10 @@ public interface ReplicationPeers {
     void leaveIsr(Uuid topicId, int partition, boolean mayHaveLostRecords, boolean needsNewEpoch);
 
     /// Reports the local log for an election that compares logs. The report may be lost.
-    ///
-    /// @param hasBeenInSync whether the replica has been in the ISR since the node started
-    default void reportLog(ComparedPartition partition, LogRange log, boolean hasBeenInSync) {}
+    default void reportLog(ComparedPartition partition, LogRange log) {}
+
+    /// Called on `shard` when a replica is in the ISR for the first time since the node started.
+    default void onInSync(PartitionId partition, Shard shard) {}
 
     ReplicationSettings settings();
 

@@ -57,6 +57,12 @@ class IsrTracker {
         return image.isr().size() >= Math.min(minIsr, image.replicas().size());
     }
 
+    /// Returns true while the quorum relies on replicas outside the ISR to have all committed
+    /// records; see [io.moldau.metadata.election.LogComparison#synced()].
+    boolean needsConfirmation() {
+        return !image.syncedReplicas().isEmpty();
+    }
+
     boolean hasOpenProposal() {
         return pendingId != NONE || hasUnresolvedProposal;
     }
@@ -98,7 +104,9 @@ class IsrTracker {
         if (pendingId != NONE || nowMs < notBeforeMs) {
             return null;
         }
-        if (!needsChange(leader, followers, nowMs) && !hasUnresolvedProposal) {
+        if (!needsChange(leader, followers, nowMs)
+                && !hasUnresolvedProposal
+                && !(needsConfirmation() && hasMinIsr())) {
             return null;
         }
         long ownEpoch = nodes.epochOf(nodeId);

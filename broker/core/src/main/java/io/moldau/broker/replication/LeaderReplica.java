@@ -406,7 +406,9 @@ public class LeaderReplica {
 
     /// Returns the offset below which every replica that could succeed this leader has all records.
     private long committedOffset() {
-        return hasMinIsr() ? Math.min(log.ackableEndOffset(), followersEndOffset()) : highWatermark;
+        return hasMinIsr() && !needsConfirmation()
+                ? Math.min(log.ackableEndOffset(), followersEndOffset())
+                : highWatermark;
     }
 
     /// Returns the offset below which every follower in the maximal ISR has all records, or
@@ -425,6 +427,10 @@ public class LeaderReplica {
     /// could otherwise commit a record that the ELR members, which remain electable, do not have.
     boolean hasMinIsr() {
         return isrTracker.hasMinIsr();
+    }
+
+    boolean needsConfirmation() {
+        return isrTracker.needsConfirmation();
     }
 
     boolean isRequiredForCommit(FollowerProgress follower) {

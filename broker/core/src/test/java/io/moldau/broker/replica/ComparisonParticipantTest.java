@@ -82,7 +82,7 @@ class ComparisonParticipantTest implements ReplicaLogHandle.Listener {
 
     private static PartitionImage comparing(LogRange... logs) {
         var reports = List.of(logs).stream().map(log -> new LogReport(SELF, log, null, 0)).toList();
-        var comparison = new LogComparison(List.of(SELF, 2), reports, false, null);
+        var comparison = new LogComparison(List.of(SELF, 2), List.of(), reports, false, null);
         List<Integer> none = List.of();
         return new PartitionImage(
                 PartitionImage.NO_LEADER,

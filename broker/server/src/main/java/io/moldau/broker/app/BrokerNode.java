@@ -457,15 +457,16 @@ public final class BrokerNode implements AutoCloseable {
                         incarnation,
                         membership.directoryId(),
                         membership.address(),
-                        directories.verdict().isUpToDate(),
-                        directories.verdict().intactReplicas(),
+                        directories.verdict(),
                         logs::wasMissingAtStart,
                         report.beforeSession(incarnation)),
+                directories.restartFiles(),
                 socketServer,
                 node.metadataMemory().cluster());
         finalizeIfNewAndAlone();
         isRegistered = true;
         directories.onRegistered();
+        storage.syncedTopics().start();
     }
 
     /// Gives a new single-node cluster all features before it reports that it is ready. Otherwise

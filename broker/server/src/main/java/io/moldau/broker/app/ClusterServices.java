@@ -15,14 +15,13 @@ import io.moldau.broker.partition.ClusterAccess;
 import io.moldau.broker.partition.FormerLeaderships;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.ReplicationService;
+import io.moldau.broker.partition.RestartFiles;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.ReplicationTransport;
 import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
-import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.decision.LeadershipCounts;
-import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.peer.PeerChannels;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.controller.ControllerSettings;
@@ -31,7 +30,7 @@ import io.moldau.quorum.session.NodeRegistration;
 import io.moldau.quorum.session.NodeSession;
 import io.moldau.quorum.session.QuorumController;
 import io.moldau.quorum.session.SessionService;
-import java.util.Map;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +71,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     private volatile Optional<PeerLink> link = Optional.empty();
     private volatile NodeSession session;
     private boolean registered;
-    private volatile Map<PartitionId, FormerLeadership> formerLeaderships = Map.of();
+    private volatile FormerLeaderships formerLeaderships = FormerLeaderships.NONE;
     private ReplicationService replication;
 
     /// @param settings the dynamic settings, which the controller reads when it becomes active
@@ -177,7 +176,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
         }
 
         @Override
-        public Map<PartitionId, FormerLeadership> formerLeaderships() {
+        public FormerLeaderships formerLeaderships() {
             return formerLeaderships;
         }
     }
@@ -186,11 +185,21 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     /// complete.
     ///
     /// @throws StartupException if the cluster rejects the node
-    void register(NodeRegistration registration, SocketServer server, ClusterMemory memory) {
-        var formerImage = quorum.takeFormerImage();
-        if (!registration.clean()) {
+    void register(
+            NodeRegistration registration,
+            RestartFiles files,
+            SocketServer server,
+            ClusterMemory memory) {
+        try {
             formerLeaderships =
-                    FormerLeaderships.of(config.nodeId(), formerImage, registration.isLogMissing());
+                    FormerLeaderships.open(
+                            files,
+                            config.nodeId(),
+                            quorum.takeFormerImage(),
+                            !registration.clean(),
+                            registration.isLogMissing());
+        } catch (UncheckedIOException e) {
+            throw StartupException.unreadableMetadata(files.directory(), e.getCause());
         }
         var rejected = new CompletableFuture<Void>();
         session =

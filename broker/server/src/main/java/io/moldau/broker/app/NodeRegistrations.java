@@ -1,16 +1,16 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.app.directory.StartVerdict;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.NodeEndpoint;
-import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.quorum.session.NodeRegistration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -20,18 +20,17 @@ final class NodeRegistrations {
     private NodeRegistrations() {}
 
     /// @param directoryId the id of the node's metadata directory
-    /// @param clean whether the node still has all records that it acknowledged
-    /// @param intact otherwise, the replicas that have them
+    /// @param isLogMissing see [io.moldau.broker.storage.LogManager#wasMissingAtStart]
     static NodeRegistration of(
             BrokerConfig config,
             List<BoundListener> listeners,
             Uuid incarnation,
             Uuid directoryId,
             HostPort clusterAddress,
-            boolean clean,
-            Set<PartitionId> intact,
+            StartVerdict verdict,
             BiPredicate<TopicPartition, Uuid> isLogMissing,
             List<MetadataCommand> beforeSession) {
+        var synced = verdict.isUpToDate() ? SyncedTopics.NONE : verdict.syncedTopics();
         return new NodeRegistration(
                 config.nodeId(),
                 incarnation,
@@ -41,9 +40,11 @@ final class NodeRegistrations {
                         : endpoints(config, listeners),
                 clusterAddress,
                 config.rack().orElse(null),
-                clean,
-                intact,
-                isLogMissing,
+                verdict.isUpToDate(),
+                verdict.intactReplicas(),
+                synced,
+                // A synced log that is missing had no acknowledged records.
+                (name, topicId) -> !synced.contains(topicId) && isLogMissing.test(name, topicId),
                 beforeSession);
     }
 

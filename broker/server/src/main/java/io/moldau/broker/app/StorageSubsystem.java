@@ -28,6 +28,7 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionReport;
 import io.moldau.broker.partition.PartitionStats;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.broker.partition.SyncedTopicsTracker;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.BackgroundRate;
@@ -52,6 +53,7 @@ final class StorageSubsystem implements Subsystem {
     private final DataDirectories directories;
     private final Shards shards;
     private final ReplicaManager replicaManager;
+    private final SyncedTopicsTracker syncedTopics;
     private final LogDirMover mover;
     private final FetchSessionCache fetchSessions;
     private final DiskWatchdog watchdog;
@@ -78,6 +80,10 @@ final class StorageSubsystem implements Subsystem {
                         new ProducerAdmission(
                                 node.metadataMemory().cluster(), node.quorum()::image));
         this.replicaManager = openReplicaManager(node, directories, shards, producerMemory);
+        this.syncedTopics =
+                replicaManager.trackSyncedTopics(
+                        directories.restartFiles(), directories.verdict().syncedTopics());
+        node.quorum().follow(replicaManager::start, replicaManager::onPublished);
         this.background =
                 node.components()
                         .add(
@@ -171,8 +177,11 @@ final class StorageSubsystem implements Subsystem {
                 settings.current().getInt(DiskSettings.NUM_RECOVERY_THREADS_PER_DATA_DIR));
         settings.onTopicConfigChanged(replicaManager::reconfigure);
         settings.onBrokerConfigChanged(_ -> replicaManager.reconfigureAll());
-        node.quorum().follow(replicaManager::start, replicaManager::onPublished);
         return replicaManager;
+    }
+
+    SyncedTopicsTracker syncedTopics() {
+        return syncedTopics;
     }
 
     private void cordon(BrokerConfig config) {

@@ -35,8 +35,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Three real nodes lose power together, and each loses another part of its log. Node 1 leads.
+/// Three real nodes with a cached topic lose power together, and each loses another part of its
+/// log. Node 1 leads.
 class PowerCutTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final int RECORDS = 20;
@@ -55,7 +58,10 @@ class PowerCutTest {
                         Map.of("unclean.recovery.timeout.ms", Long.toString(recoveryTimeoutMs)),
                         id -> List.of(logs(id)));
         await().atMost(TIMEOUT).until(() -> nodes.areReady(3));
-        createTopic(nodes.node(1), new NewTopic("orders", Map.of(0, List.of(1, 2, 3))));
+        createTopic(
+                nodes.node(1),
+                new NewTopic("orders", Map.of(0, List.of(1, 2, 3)))
+                        .configs(Map.of("write.caching", "true")));
         send(values(0, RECORDS));
     }
 
@@ -244,6 +250,37 @@ class PowerCutTest {
                                                 logs(3).resolve(stray)
                                                         .resolve("truncated-records"))));
         assertThat(records(logs(3))).contains("record-119");
+    }
+
+    @ParameterizedTest
+    @Tag(Tier.FULL)
+    @ValueSource(booleans = {false, true})
+    void aSecondCutDuringTheWaitChangesNothing(boolean haveReported) throws Exception {
+        // given
+        writeRecords(5_000);
+        cutPower(15, 10, RECORDS);
+        start(1, 2);
+        if (haveReported) {
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            partition().isComparingLogs()
+                                    && partition().comparison().reports().size() == 2);
+        }
+
+        // when
+        for (int id = 2; id >= 1; id--) {
+            nodes.kill(id);
+            Files.delete(root.resolve("metadata" + id).resolve("boot.id"));
+            Files.deleteIfExists(logs(id).resolve(".kafka_cleanshutdown"));
+        }
+        start(1, 2);
+
+        // then
+        awaitIsrOf(2);
+        await().atMost(TIMEOUT)
+                .untilAsserted(() ->
+                        assertThat(nodes.clients().readValues("orders", 0))
+                                .isEqualTo(values(0, 15)));
     }
 
     @Test

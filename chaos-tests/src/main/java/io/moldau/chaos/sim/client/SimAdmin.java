@@ -65,6 +65,21 @@ public final class SimAdmin {
                         : ConfigChange.set(configName, Long.toString(value)));
     }
 
+    /// Sets or deletes `write.caching` for the topic, the cluster or a node.
+    public void changeCaching(SimRandom random) {
+        int scope = random.below(3);
+        var resource =
+                scope == 0
+                        ? topicResource()
+                        : scope == 1 ? clusterResource() : nodeResource(random);
+        var name = (scope == 0 ? "" : "log.") + LogConfig.WRITE_CACHING;
+        change(
+                resource,
+                random.chance(0.3)
+                        ? ConfigChange.delete(name)
+                        : ConfigChange.set(name, Boolean.toString(random.chance(0.6))));
+    }
+
     private void change(ConfigResource resource, ConfigChange change) {
         cluster.metadata().submit(new AlterConfigs(resource, List.of(change), false));
     }

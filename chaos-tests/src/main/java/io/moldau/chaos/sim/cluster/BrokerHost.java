@@ -36,6 +36,6 @@ interface BrokerHost extends SimPeer, BackupHost {
     /// Returns true if the node has not reported a possible loss of records yet.
     boolean mayLackRecords();
 
-    /// Returns the last image of the previous process; empty unless that may have lost records.
+    /// Returns the last image of the previous process; empty if the node has lost its disk.
     ClusterImage formerImage();
 }

@@ -14,6 +14,8 @@ import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.RecordDeletionResult;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.ReplicationService;
+import io.moldau.broker.partition.SyncedTopicsFile;
+import io.moldau.broker.partition.SyncedTopicsTracker;
 import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.replication.stream.IncomingFrame;
@@ -43,8 +45,7 @@ import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetCapture;
-import io.moldau.metadata.PartitionId;
-import io.moldau.metadata.election.FormerLeadership;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
 import java.io.UncheckedIOException;
@@ -87,6 +88,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final DataDir dataDir;
     private final ConfigService settings;
     private final ReplicaManager replicaManager;
+    private final SyncedTopics syncedAtStart;
+    private final SyncedTopicsTracker syncedTopics;
+    private final FormerLeaderships formerLeaderships;
     private final SimConsumerEndpoint endpoint;
     private final SimTransactionApis transactions;
     private final @Nullable TieredStorage tiering;
@@ -97,7 +101,6 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     private final List<TopicPartition> topicPartitions;
     private final @Nullable Partition[] hostedPartitions;
     private @Nullable ReplicationService replication;
-    private Map<PartitionId, FormerLeadership> formerLeaderships = Map.of();
     private @Nullable ReplicationSender replicationSender;
 
     /// @param image the metadata image that the node starts with
@@ -142,7 +145,21 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
         replicaManager
                 .appendScheduler()
                 .setResources(new MemoryAccount(CompressedBatches.MEMORY_BYTES), 2);
+        var restartFiles = node.disk().restartFiles(this::runOnDisk);
+        syncedAtStart = SyncedTopicsFile.read(restartFiles);
+        syncedTopics = replicaManager.trackSyncedTopics(restartFiles, syncedAtStart);
         replicaManager.start(image);
+        formerLeaderships =
+                FormerLeaderships.open(
+                        restartFiles,
+                        node.id(),
+                        node.formerImage(),
+                        node.mayLackRecords(),
+                        (name, topicId) ->
+                                !syncedAtStart.contains(topicId)
+                                        && replicaManager
+                                                .logManager()
+                                                .wasMissingAtStart(name, topicId));
         var stores =
                 context.scenario().hasTiering() || context.scenario().hasBackups()
                         ? SimTieredStorage.open(node, environment, replicaManager, this::drive)
@@ -224,6 +241,10 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                         node::submitInOrder,
                         this::drive)
                 : metadataStore();
+    }
+
+    SyncedTopics syncedAtStart() {
+        return syncedAtStart;
     }
 
     public ReplicaManager replicaManager() {
@@ -341,11 +362,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     /// unclean shutdown.
     void startReplication() {
         if (replication == null) {
-            formerLeaderships =
-                    FormerLeaderships.of(
-                            node.id(),
-                            node.formerImage(),
-                            replicaManager.logManager()::wasMissingAtStart);
+            syncedTopics.start();
             replication =
                     ReplicationService.start(
                             replicaManager, metadataStore(), this, context.scenario().settings());
@@ -391,7 +408,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
     }
 
     @Override
-    public Map<PartitionId, FormerLeadership> formerLeaderships() {
+    public FormerLeaderships formerLeaderships() {
         return formerLeaderships;
     }
 

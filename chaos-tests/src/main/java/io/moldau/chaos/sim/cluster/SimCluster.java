@@ -143,7 +143,10 @@ public final class SimCluster {
             commands.add(register);
             commands.add(new UnfenceNode(id, id));
         }
-        if (scenario.hasTiering() || scenario.hasBackups() || scenario.has(SimFault.POWER_CUT)) {
+        if (scenario.hasTiering()
+                || scenario.hasBackups()
+                || scenario.has(SimFault.POWER_CUT)
+                || scenario.syncsByDefault()) {
             commands.add(new RaiseFeatureLevel(CLUSTER_ID, featureLevel));
         }
         // Reserves the IDs that non-transactional producers choose for themselves.

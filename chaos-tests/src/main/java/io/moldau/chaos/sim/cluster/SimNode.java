@@ -19,10 +19,12 @@ import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.balancer.NodeLoad;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.quorum.controller.ProgressReport;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -398,7 +400,7 @@ public final class SimNode implements BrokerHost, ControlledNode {
 
     public void start() {
         alive = true;
-        formerImage = clean || !isQuorumMember() ? ClusterImage.empty() : image();
+        formerImage = !isQuorumMember() ? ClusterImage.empty() : image();
         shuttingDown = false;
         onShutdownReady = null;
         machineDown = false;
@@ -467,7 +469,9 @@ public final class SimNode implements BrokerHost, ControlledNode {
                         environment.context().scenario().rackOf(id),
                         hooks.featureLevel(),
                         nodeImage == null ? -1 : nodeImage.nodeEpoch(),
-                        clean || !hooks.reportsUncleanShutdown());
+                        clean || !hooks.reportsUncleanShutdown(),
+                        Set.of(),
+                        clean ? SyncedTopics.NONE : broker.syncedAtStart());
         environment
                 .metadata()
                 .submit(

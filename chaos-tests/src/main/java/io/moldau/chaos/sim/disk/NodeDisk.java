@@ -1,6 +1,8 @@
 package io.moldau.chaos.sim.disk;
 
 import io.moldau.broker.disk.DiskSpaceThresholds;
+import io.moldau.broker.partition.RestartFiles;
+import io.moldau.broker.partition.SyncedTopicsFile;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
@@ -14,17 +16,21 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.journal.JournalLimits;
+import io.moldau.metadata.election.SyncedTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A node's simulated disk, and the effects on it of process, machine and disk failures.
 public final class NodeDisk {
     private static final Path ROOT = Path.of("/logs");
+    private static final Path METADATA = Path.of("/metadata");
     private static final int OPEN_FILES = 64;
 
     /// A few batches, so that tombstones expire while a replica is away.
@@ -62,15 +68,22 @@ public final class NodeDisk {
     private UnaryOperator<LogConfig> configOverrides(Scenario scenario) {
         var segmentBytes = Long.toString(random.between(5, 60) * SimBatches.BYTES);
         var intervalBytes = Long.toString(random.between(1, 4) * SimBatches.BYTES);
-        var flushMessages = scenario.flushesBeforeAck() ? "1" : Long.toString(Long.MAX_VALUE);
         var deleteDelayMs = Long.toString(random.between(0, 800));
         return config ->
-                config.with(
+                withDurability(config, scenario)
+                        .with(
                                 "segment.bytes",
                                 config.compacts() ? COMPACTED_SEGMENT_BYTES : segmentBytes)
                         .with("index.interval.bytes", intervalBytes)
-                        .with("flush.messages", flushMessages)
                         .with("file.delete.delay.ms", deleteDelayMs);
+    }
+
+    private static LogConfig withDurability(LogConfig config, Scenario scenario) {
+        if (scenario.syncsByDefault() || scenario.switchesCaching()) {
+            return config;
+        }
+        var cached = config.with(LogConfig.WRITE_CACHING, "true");
+        return scenario.flushesBeforeAck() ? cached.with("flush.messages", "1") : cached;
     }
 
     /// Returns the configuration for the logs on this disk.
@@ -97,6 +110,19 @@ public final class NodeDisk {
         var directory = LogDirectory.open(ROOT, visibleDisk, clock, OPEN_FILES);
         directory.journal().setLimits(JOURNAL);
         return directory;
+    }
+
+    /// @throws UncheckedIOException if a disk operation fails
+    public RestartFiles restartFiles(Executor writer) {
+        disk.createDirectories(METADATA);
+        disk.syncDirectory(METADATA.getParent());
+        return new RestartFiles(disk, METADATA, writer);
+    }
+
+    /// Returns true if the node would register all topics as synced after a power failure.
+    public boolean hasListedAllAsSynced() {
+        return SyncedTopicsFile.read(new RestartFiles(disk, METADATA, Runnable::run))
+                .equals(new SyncedTopics(true, Set.of()));
     }
 
     /// Leaves an empty mount point or a copy in place of the log directory, until [#endSwap] or the

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///   election.
 /// - No replica truncates committed records.
 /// - An election that loses committed records keeps those that a replica which answers still has.
+/// - An election that rules out a loss loses nothing.
 /// - The ISR is a subset of the assigned replicas. Node epochs, leader epochs and partition epochs
 ///   never decrease.
 /// - A replica of a tiered partition deletes no record before its upload is committed, unless the
@@ -49,6 +50,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
     private final EventScheduler scheduler;
     private final SimLogLayout layout;
     private final ReplicaLookup replicaLookup;
+    private final LossWarningChecker warningChecker;
     private final List<CommittedRecordModel> models = new ArrayList<>();
     private Consumer<ClusterImage> listener = _ -> {};
     private ClusterImage latestImage;
@@ -71,6 +73,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
         scheduler = context.scheduler();
         this.layout = layout;
         this.replicaLookup = replicaLookup;
+        warningChecker = new LossWarningChecker(scenario);
         latestImage = initialImage;
         for (int i = 0; i < scenario.logCount(); i++) {
             models.add(
@@ -228,6 +231,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                     "the node epoch of node %s decreased",
                     node.id());
         }
+        warningChecker.onImage(latestImage, image, command);
         latestImage = image;
         checkElectable(image);
         listener.accept(image);
@@ -311,10 +315,17 @@ public final class ReplicationChecker implements ReplicaView.Listener {
                         && change.isr().stream().anyMatch(member -> member.nodeId() == leader);
         // If no complete replica is left, the best log or the last known leader must have all
         // records, unless too many replicas may have lost some.
+        var loss = after.possibleLoss();
+        boolean hasCompared = !Objects.equals(before.possibleLoss(), loss);
+        // A disk that has lost synced records can mislead the election.
+        boolean rulesOutLoss =
+                hasCompared && loss.isRuledOut() && !scenario.has(SimFault.TRUNCATION);
+        context.mark(
+                Mark.SWITCHED_TOPIC_COUNTS_AS_SYNCED, rulesOutLoss && scenario.switchesCaching());
         boolean isBestCandidate =
-                (before.lastKnownElr().contains(leader)
-                                || !Objects.equals(before.possibleLoss(), after.possibleLoss()))
-                        && !scenario.mayLoseCommitted();
+                rulesOutLoss
+                        || ((before.lastKnownElr().contains(leader) || hasCompared)
+                                && !scenario.mayLoseCommitted());
         // The offsets topic has no records to lose, so any replica may lead an offline partition.
         boolean isEmpty =
                 (command instanceof ChangeBalancer || command instanceof ElectLeaders)

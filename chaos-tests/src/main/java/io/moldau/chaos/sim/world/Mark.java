@@ -38,6 +38,12 @@ public enum Mark {
     ELECTION_COMPARES_RECORDS,
     /// After a power cut, a leader is elected although a replica has not answered.
     ELECTION_OMITS_ABSENT_REPLICA,
+    /// A power cut of synced topics also destroys a disk.
+    POWER_CUT_DESTROYS_DISK,
+    /// After a power cut of synced topics, a partition gets a leader without its former one.
+    FORMER_LEADER_NEVER_RETURNS,
+    /// An election rules out a loss in a cluster that switches `write.caching` on and off.
+    SWITCHED_TOPIC_COUNTS_AS_SYNCED,
     /// A group has committed an offset among the records that an election loses.
     COMMITTED_OFFSET_IS_BEYOND_LOG,
     /// A compacted log is checked after an unclean election.

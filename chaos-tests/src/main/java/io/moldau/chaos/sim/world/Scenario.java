@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// The cluster configuration, workload and faults that are drawn from one seed.
 ///
 /// @param flushesBeforeAck whether records are synced before they are acknowledged, in which case
-///   any number of machines may lose power
+///   any number of machines may lose power. Otherwise topics set `write.caching=true`
 /// @param standaloneConsumers the number of consumers without a group
 /// @param groups the number of consumer groups, which is also the partition count of the offsets
 ///   topic
@@ -53,13 +53,14 @@ public record Scenario(
     public static final String TRANSACTIONS_TOPIC = "__transaction_state";
 
     private static final long TICK_MS = 50;
+    private static final double SYNCED_PROBABILITY = 0.65;
     private static final double COMPACTION_PROBABILITY = 0.2;
     private static final double TIERING_PROBABILITY = 0.15;
     private static final double BACKUPS_PROBABILITY = 0.06;
     private static final double TIERED_BACKUPS_PROBABILITY = 0.2;
     private static final double TRANSACTIONS_PROBABILITY = 0.55;
     private static final double GROUPS_PROBABILITY = 0.4;
-    private static final double POWER_CUTS_PROBABILITY = 0.12;
+    private static final double POWER_CUTS_PROBABILITY = 0.25;
     private static final double BALANCER_PROBABILITY = 0.15;
     private static final double PARTIAL_FAILURES_PROBABILITY = 0.15;
 
@@ -99,7 +100,7 @@ public record Scenario(
         int nodes = 3 + (random.chance(0.3) ? random.below(3) : 0);
         int replicas = random.chance(0.9) ? 3 : 2;
         int minIsr = random.chance(0.75) ? 2 : 1;
-        boolean flushesBeforeAck = random.chance(0.25);
+        boolean flushesBeforeAck = random.chance(SYNCED_PROBABILITY);
         var settings =
                 new ReplicationSettings(
                         random.between(150, 1500),
@@ -191,10 +192,15 @@ public record Scenario(
         if (replicas > 1 && !excludedFaults.contains(SimFault.POWER_CUT)) {
             addPowerCuts(seed, faultIntervalsMs);
         }
+        if (faultIntervalsMs.containsKey(SimFault.POWER_CUT) && !flushesBeforeAck) {
+            // All machines may lose records at once, which leaves no tolerance for further data
+            // loss.
+            faultIntervalsMs.keySet().removeAll(DATA_LOSS_FAULTS);
+        }
         if (faultIntervalsMs.containsKey(SimFault.POWER_CUT)
                 || (flushesBeforeAck && faultIntervalsMs.containsKey(SimFault.POWER_LOSS))) {
-            // All machines may lose power at once, which leaves no tolerance for further data loss.
-            faultIntervalsMs.keySet().removeAll(DATA_LOSS_FAULTS);
+            // When several machines lose power, their disks must keep what they have synced.
+            faultIntervalsMs.remove(SimFault.TRUNCATION);
         }
         if (faultIntervalsMs.containsKey(SimFault.UNCLEAN_ELECTION)) {
             // The last remaining copy may be elected, and its corrupt records could then not be
@@ -452,7 +458,26 @@ public record Scenario(
 
     /// Returns whether an election may remove committed records.
     public boolean mayLoseCommitted() {
-        return allowsUncleanElections() || has(SimFault.POWER_CUT);
+        return allowsUncleanElections() || (has(SimFault.POWER_CUT) && !flushesBeforeAck);
+    }
+
+    /// Returns whether the logs sync because that is the default, which needs the current feature
+    /// level from the start. Other logs that sync have `flush.messages=1`.
+    public boolean syncsByDefault() {
+        return flushesBeforeAck && !startsAtLevel4() && new SimRandom(seed, 12_601).chance(0.8);
+    }
+
+    /// Returns whether `write.caching` is switched on and off between the power cuts.
+    public boolean switchesCaching() {
+        return !flushesBeforeAck
+                && has(SimFault.POWER_CUT)
+                && new SimRandom(seed, 12_602).chance(0.5);
+    }
+
+    /// Returns whether the power is cut once more after the cluster has recovered, and liveness is
+    /// checked while a node is missing.
+    public boolean endsWithPowerCut() {
+        return flushesBeforeAck && has(SimFault.POWER_CUT);
     }
 
     public boolean allowsUncleanElections() {

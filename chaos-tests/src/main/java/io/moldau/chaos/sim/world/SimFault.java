@@ -114,8 +114,9 @@ public enum SimFault {
     /// Tiered storage is disabled, which deletes the remote records, and is enabled again.
     TIERING_DISABLED,
 
-    /// All machines lose power at once, each with a loss of its own, and return in any order. An
-    /// acknowledged record must survive if a replica that answers still has it.
+    /// All machines lose power at once, each with a loss of its own, and return in any order. A
+    /// synced topic must lose nothing. In a cached one, an acknowledged record must survive if a
+    /// replica that answers still has it.
     POWER_CUT;
 
     /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field

@@ -184,7 +184,7 @@ public final class ProblemFinder {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 var partition = topic.partitions().get(index);
                 var loss = partition.possibleLoss();
-                if (loss != null && loss.isRecent(clock.wallMs())) {
+                if (loss != null && loss.needsWarning(clock.wallMs())) {
                     problems.addPossibleLoss(
                             new TopicPartition(topic.name(), index), loss.firstOffset());
                 }

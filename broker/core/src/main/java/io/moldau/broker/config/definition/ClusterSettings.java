@@ -104,7 +104,7 @@ public final class ClusterSettings {
             ofLong(
                             "unclean.recovery.timeout.ms",
                             10_000,
-                            "How long a partition whose in-sync replicas may all have lost records, as in a power failure, waits for its absent replicas once its former leader has returned. It then elects the best log of the others, unless one failure could explain their loss. An unclean election waits at most 5 s after the last answer.")
+                            "How long a partition whose in-sync replicas may all have lost records, as in a power failure, waits for its absent replicas. It then elects the best log of the others, unless too few in-sync replicas have returned, or the former leader of a topic with write.caching=true is absent. An unclean election waits at most 5 s after the last answer.")
                     .withValidator(Range.atLeast(0));
     public static final Setting CONTROLLER_QUORUM_ELECTION_TIMEOUT_MS =
             ofInt(

@@ -8,9 +8,11 @@ import io.moldau.broker.config.definition.DiskSettings;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DirectoryStamp;
 import io.moldau.broker.disk.DiskSpaceThresholds;
+import io.moldau.broker.partition.RestartFiles;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
+import io.moldau.env.DaemonThreads;
 import io.moldau.env.Disk;
 import io.moldau.env.DurableFiles;
 import io.moldau.env.PinnedDisk;
@@ -27,6 +29,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +49,7 @@ public final class DataDirectories implements AutoCloseable {
     private static final long RESERVE_BYTES_MAX = 16L << 20;
     private static final long RESERVE_BYTES_MIN = 4L << 20;
     private static final int RESERVE_DIVISOR = 50;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final BrokerConfig config;
     private final Clock clock;
@@ -56,6 +61,7 @@ public final class DataDirectories implements AutoCloseable {
     private Optional<DirectoryGeneration> generation;
     private volatile DirectoryHistory history;
     private final Map<Path, PinnedDisk> disks = new HashMap<>();
+    private final ThreadPoolExecutor restartWriter = DaemonThreads.pool("restart-files", 1, 1);
     private boolean registered;
     private StartVerdict verdict;
 
@@ -65,6 +71,7 @@ public final class DataDirectories implements AutoCloseable {
     private DataDirectories(BrokerConfig config, DataInspection inspection, Clock clock) {
         this.config = config;
         this.clock = clock;
+        restartWriter.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.inspection = inspection;
         this.generation = inspection.generation();
         this.history =
@@ -102,7 +109,11 @@ public final class DataDirectories implements AutoCloseable {
         directories.stream()
                 .filter(dir -> dir.isOnline() && inspection.isOutdated(dir.root()))
                 .forEach(DataDir::markOutdated);
-        verdict = new StartVerdict(config, directories, hasRun);
+        try {
+            verdict = new StartVerdict(config, directories, restartFiles(), hasRun);
+        } catch (UncheckedIOException e) {
+            throw StartupException.unreadableMetadata(config.quorumDir(), e.getCause());
+        }
         readAssignedReplicas();
         watched.addAll(directories);
         watchMetadata();
@@ -276,6 +287,13 @@ public final class DataDirectories implements AutoCloseable {
         return new LogManager(all(), assigned);
     }
 
+    /// Their writes end when this object is closed.
+    public RestartFiles restartFiles() {
+        var pinned = disks.get(config.quorumDir());
+        return new RestartFiles(
+                pinned == null ? Disk.system() : pinned, config.quorumDir(), restartWriter);
+    }
+
     /// Returns the log directories, including unusable ones.
     public List<DataDir> all() {
         return List.copyOf(directories);
@@ -400,11 +418,21 @@ public final class DataDirectories implements AutoCloseable {
 
     @Override
     public void close() {
+        stopRestartWriter();
         if (registered) {
             registered = false;
             advanceGeneration(); // Marks any copy taken while the node ran as outdated.
         }
         directories.forEach(
                 verdict == null || verdict.isUpToDate() ? DataDir::close : DataDir::abandon);
+    }
+
+    private void stopRestartWriter() {
+        restartWriter.shutdown();
+        try {
+            var _ = restartWriter.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -35,6 +35,27 @@ final class MissingLogs {
         return Optional.empty();
     }
 
+    /// Returns true if a replica has no directory, although a checkpoint shows that it had records.
+    static boolean isAnyWrittenLogMissing(
+            List<DataDir> directories, ClusterImage image, int nodeId) {
+        for (var topic : image.topicsOn(nodeId)) {
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                var name = new TopicPartition(topic.name(), i);
+                if (topic.partitions().get(i).replicas().contains(nodeId)
+                        && directories.stream().anyMatch(dir -> hadRecords(dir, name))
+                        && !mayExist(new LogName(name, topic.id()), directories)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean hadRecords(DataDir directory, TopicPartition name) {
+        var logs = directory.logs();
+        return logs != null && logs.hasCheckpointedRecords(name);
+    }
+
     private static boolean isCandidate(PartitionImage partition, int nodeId) {
         return partition.replicas().size() > 1
                 && (partition.isr().contains(nodeId) || partition.elr().contains(nodeId));

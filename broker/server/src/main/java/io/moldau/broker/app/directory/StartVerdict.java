@@ -1,11 +1,15 @@
 package io.moldau.broker.app.directory;
 
+import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.partition.RestartFiles;
+import io.moldau.broker.partition.SyncedTopicsFile;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.election.SyncedTopics;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,14 +38,23 @@ public final class StartVerdict {
     private final List<DataDir> directories;
     private final boolean hasRun;
     private final boolean metadataMayBeCopy;
+    private final RestartFiles restartFiles;
     private final Set<Path> affected = new HashSet<>();
     private boolean hasUnreportedLoss;
     private Set<PartitionId> intactReplicas = Set.of();
+    private SyncedTopics syncedTopics;
 
     /// Examines the directories themselves. Must run before they are stamped again.
     ///
     /// @param hasRun false at the first start of a node
-    StartVerdict(BrokerConfig config, List<DataDir> directories, boolean hasRun) {
+    /// @throws UncheckedIOException if `restartFiles` cannot be read
+    StartVerdict(
+            BrokerConfig config,
+            List<DataDir> directories,
+            RestartFiles restartFiles,
+            boolean hasRun) {
+        this.restartFiles = restartFiles;
+        syncedTopics = SyncedTopicsFile.read(restartFiles);
         this.config = config;
         this.directories = directories;
         this.hasRun = hasRun;
@@ -50,12 +63,29 @@ public final class StartVerdict {
         for (var dir : directories) {
             var logs = dir.logs();
             boolean wasClosed = logs != null && logs.cleanShutdown();
+            if (logs != null && !logs.journal().wasIntact()) {
+                distrustSyncs();
+            }
             if (dir.isOutdated()) {
+                distrustSyncs();
                 add(dir.root(), "it is empty or an older copy", List.of(dir));
             } else if (!wasClosed && !isSameBoot) {
                 add(dir.root(), "the machine may have restarted after a crash", List.of(dir));
             } else if (!wasClosed && logs != null && mayBeCopy(dir.root(), LogDirectory.LOCK)) {
+                distrustSyncs();
                 add(dir.root(), "it may have been copied or remounted after a crash", List.of(dir));
+            }
+        }
+    }
+
+    /// Something other than a power failure may have taken records. The next start could not tell.
+    private void distrustSyncs() {
+        if (!syncedTopics.equals(SyncedTopics.NONE)) {
+            syncedTopics = SyncedTopics.NONE;
+            if (!SyncedTopicsFile.write(restartFiles, syncedTopics)) {
+                throw StartupException.dataDirectory(
+                        "the metadata directory %s cannot be written: check its disk"
+                                .formatted(config.metadataDir()));
             }
         }
     }
@@ -72,16 +102,26 @@ public final class StartVerdict {
             int nodeId,
             AssignedReplicas assigned,
             boolean hasRunWithNewerCopy) {
+        // A power failure can take the directory of a log that was never synced.
+        boolean hasLostPower = !affected.isEmpty();
         if (hasRunWithNewerCopy) {
+            distrustSyncs();
             add(config.metadataDir(), "the node has run with a newer copy of it", directories);
         }
         MissingLogs.findAny(directories, assigned, image, nodeId)
-                .ifPresent(partition ->
-                        add(
-                                config.logDirs().getFirst(),
-                                "no log directory has the partition " + partition,
-                                List.of()));
+                .ifPresent(partition -> {
+                    if (!hasLostPower) {
+                        distrustSyncs();
+                    }
+                    add(
+                            config.logDirs().getFirst(),
+                            "no log directory has the partition " + partition,
+                            List.of());
+                });
         if (hasUnreportedLoss) {
+            if (MissingLogs.isAnyWrittenLogMissing(directories, image, nodeId)) {
+                distrustSyncs();
+            }
             intactReplicas = findIntactReplicas();
         }
     }
@@ -156,6 +196,12 @@ public final class StartVerdict {
     /// date][#isUpToDate()].
     public Set<PartitionId> intactReplicas() {
         return intactReplicas;
+    }
+
+    /// Returns the topics whose acknowledged records were all synced, if nothing but a power
+    /// failure can have taken records.
+    public SyncedTopics syncedTopics() {
+        return syncedTopics;
     }
 
     /// Returns false if the quorum's directory is certainly the one that the last process has left.
