@@ -16,6 +16,11 @@ public record DecidedTransaction(
         boolean isCommit,
         PSet<PartitionId> pendingMarkers) {
 
+    /// Returns true if the producer's next transaction has the same epoch.
+    public boolean keepsEpoch() {
+        return markerEpoch == producer.epoch();
+    }
+
     public DecidedTransaction with(PSet<PartitionId> remaining) {
         return new DecidedTransaction(transactionalId, producer, markerEpoch, isCommit, remaining);
     }

@@ -147,6 +147,9 @@ public enum FeatureLevel {
     /// The impairment of a directory whose syncs are slow.
     SLOW_DISKS(20),
 
+    /// [TransactionOutcomes], and the spans in the confirmation of markers.
+    TRANSACTION_OUTCOMES(20),
+
     /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
     /// directory has a journal.
     DURABLE_WRITES(20);

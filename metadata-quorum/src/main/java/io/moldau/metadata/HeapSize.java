@@ -170,7 +170,7 @@ public final class HeapSize {
     }
 
     private static long ofTransactions(TransactionsImage transactions) {
-        long bytes = 0;
+        long bytes = transactions.outcomes().heapBytes();
         for (var transaction : transactions.all()) {
             bytes += 2 * ENTRY_BYTES + BOX_BYTES + of(transaction); // By ID and by producer.
         }

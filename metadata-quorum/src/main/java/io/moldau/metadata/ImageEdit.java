@@ -271,6 +271,11 @@ public final class ImageEdit {
         return this;
     }
 
+    public ImageEdit changeOutcomes(UnaryOperator<TransactionOutcomes> change) {
+        transactions = transactions.with(change.apply(transactions.outcomes()));
+        return this;
+    }
+
     public ImageEdit remove(TransactionImage transaction) {
         transactions = transactions.remove(transaction);
         return this;

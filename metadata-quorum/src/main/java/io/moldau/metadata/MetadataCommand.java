@@ -670,7 +670,14 @@ public sealed interface MetadataCommand {
     record QuotaChange(QuotaKey key, @Nullable Double value) {}
 
     /// The marker of one transaction in one partition.
-    record TxnMarker(ProducerEpoch producer, PartitionId partition) {}
+    ///
+    /// @param span null if the marker bumps the epoch, or below [FeatureLevel#TRANSACTION_OUTCOMES]
+    record TxnMarker(
+            ProducerEpoch producer, PartitionId partition, @Nullable TransactionSpan span) {
+        public TxnMarker(ProducerEpoch producer, PartitionId partition) {
+            this(producer, partition, null);
+        }
+    }
 
     /// The coordinator epoch of group commands that were not sent by a coordinator. Skips the epoch
     /// check.

@@ -12,8 +12,8 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
-/// The transactional producers of a cluster, their open transactions, and the ended transactions
-/// that still have pending markers. Immutable.
+/// The transactional producers of a cluster, their open transactions, the ended transactions that
+/// still have pending markers, and recent outcomes. Immutable.
 public final class TransactionsImage {
     static final TransactionsImage EMPTY =
             new TransactionsImage(
@@ -21,7 +21,8 @@ public final class TransactionsImage {
                     HashTreePMap.empty(),
                     HashTreePMap.empty(),
                     HashTreePMap.empty(),
-                    HashTreePSet.empty());
+                    HashTreePSet.empty(),
+                    TransactionOutcomes.EMPTY);
 
     private final PMap<String, TransactionImage> byId;
     private final PMap<Long, String> idsByProducer;
@@ -33,12 +34,16 @@ public final class TransactionsImage {
     /// The transactional IDs with an open or expected transaction.
     private final PSet<String> activeIds;
 
+    private final TransactionOutcomes outcomes;
+
     private TransactionsImage(
             PMap<String, TransactionImage> byId,
             PMap<Long, String> idsByProducer,
             PMap<ProducerEpoch, DecidedTransaction> decided,
             PMap<String, PSet<String>> idsByGroup,
-            PSet<String> activeIds) {
+            PSet<String> activeIds,
+            TransactionOutcomes outcomes) {
+        this.outcomes = outcomes;
         this.activeIds = activeIds;
         this.byId = byId;
         this.idsByProducer = idsByProducer;
@@ -73,6 +78,22 @@ public final class TransactionsImage {
 
     public @Nullable DecidedTransaction decided(ProducerEpoch producer) {
         return decided.get(producer);
+    }
+
+    public TransactionOutcomes outcomes() {
+        return outcomes;
+    }
+
+    /// Returns true if the epoch is known to have ended with a commit. The last operation also
+    /// covers a commit below [FeatureLevel#TRANSACTION_OUTCOMES].
+    public boolean hasCommittedWithEpochBump(ProducerEpoch producer) {
+        var current = byProducerId(producer.producerId());
+        return outcomes.isCommitted(producer)
+                || (current != null
+                        && !current.producer().equals(producer)
+                        && new TransactionImage.LastOperation(
+                                        producer, TransactionImage.OperationType.COMMITTED)
+                                .equals(current.lastOperation()));
     }
 
     /// Returns true if no ended transaction of the transactional ID has pending markers.
@@ -184,7 +205,8 @@ public final class TransactionsImage {
                 producers,
                 decided,
                 updateGroupIndex(id, before == null ? null : before.open(), transaction.open()),
-                isActive ? activeIds.plus(id) : activeIds.minus(id));
+                isActive ? activeIds.plus(id) : activeIds.minus(id),
+                outcomes);
     }
 
     @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
@@ -218,7 +240,8 @@ public final class TransactionsImage {
                 idsByProducer.minus(transaction.producer().producerId()),
                 decided,
                 updateGroupIndex(id, transaction.open(), null),
-                activeIds.minus(id));
+                activeIds.minus(id),
+                outcomes);
     }
 
     /// Stores an ended transaction, or removes it if it has no pending markers left.
@@ -231,14 +254,23 @@ public final class TransactionsImage {
                         ? decided.minus(transaction.producer())
                         : decided.plus(transaction.producer(), transaction),
                 idsByGroup,
-                activeIds);
+                activeIds,
+                outcomes);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Unchanged structures are shared, not copied.
+    TransactionsImage with(TransactionOutcomes newOutcomes) {
+        return newOutcomes == outcomes
+                ? this
+                : new TransactionsImage(
+                        byId, idsByProducer, decided, idsByGroup, activeIds, newOutcomes);
     }
 
     /// Returns a copy without the partitions of a deleted topic, whose markers will never be
     /// written.
     TransactionsImage withoutTopic(Uuid topicId) {
         Predicate<PartitionId> isDeleted = partition -> partition.topicId().equals(topicId);
-        var result = this;
+        var result = with(outcomes.withoutTopic(topicId));
         for (var transaction : decided.values()) {
             var deleted = transaction.pendingMarkers().stream().filter(isDeleted).toList();
             if (!deleted.isEmpty()) {
@@ -260,7 +292,8 @@ public final class TransactionsImage {
     public boolean equals(Object other) {
         return other instanceof TransactionsImage image
                 && byId.equals(image.byId)
-                && decided.equals(image.decided);
+                && decided.equals(image.decided)
+                && outcomes.equals(image.outcomes);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.moldau.log.segment.CorruptLogException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Queries on the transactions in one log. Confined to the partition's shard thread.
 public final class LogTransactions {
@@ -118,6 +119,12 @@ public final class LogTransactions {
         return states().hasBatchesOf(producerId);
     }
 
+    /// Returns the state of the producer, or null if it has none.
+    public @Nullable ProducerView viewOf(long producerId) {
+        var entry = states().entry(producerId);
+        return entry == null ? null : entry.view();
+    }
+
     /// Returns the producers that have an open transaction in this partition. Does no I/O, so the
     /// list is empty if the producer state has not been loaded yet.
     public List<ProducerView> open() {
@@ -129,6 +136,14 @@ public final class LogTransactions {
     /// none.
     public long firstOpenOffset() {
         return states().firstOpen(bounds.endOffset());
+    }
+
+    /// Loads the producer state if the recovery of the log has found an open transaction, whose
+    /// marker the crash may have removed. [#open()] then returns it.
+    public void loadIfRecoveredOpen() {
+        if (producers.recoveredOpenTransaction()) {
+            var _ = states();
+        }
     }
 
     /// Returns true if the producer state is in memory, so that a query needs no I/O.

@@ -46,6 +46,7 @@ final class ProducerStore {
     private @Nullable ProducerStates states;
     private Runnable loadListener = () -> {};
     private boolean onlyCopy;
+    private boolean recoveredOpenTransaction;
     private int foreignEpochEnd;
 
     /// @param snapshotOffsets the offsets of the existing snapshot files
@@ -70,6 +71,15 @@ final class ProducerStore {
     /// Returns the state, or null if it has not been loaded.
     @Nullable ProducerStates loaded() {
         return states;
+    }
+
+    /// Returns true if the recovery of the log has found an open transaction.
+    boolean recoveredOpenTransaction() {
+        return recoveredOpenTransaction;
+    }
+
+    void setRecoveredOpenTransaction(boolean isOpen) {
+        recoveredOpenTransaction = isOpen;
     }
 
     void setLoadListener(Runnable listener) {

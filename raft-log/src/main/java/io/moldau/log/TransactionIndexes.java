@@ -41,6 +41,7 @@ final class TransactionIndexes {
                 unreadable = unreadable == null ? e.corruption() : unreadable;
             }
         }
+        producers.setRecoveredOpenTransaction(states.firstOpen(-1) >= 0);
         // Flush now: a clean shutdown without unflushed records would skip these files.
         for (int i = first; i < segments.count(); i++) {
             segments.get(i).files().storeTransactionChecksums();

@@ -60,6 +60,12 @@ enum NamedScenario {
     KEPT_EPOCHS_WITH_UNCLEAN_ELECTIONS(
             keepingEpochs(2, 1).faults(100, UNCLEAN_ELECTION).faults(250, FENCING, PARTITION),
             Mark.KEPT_EPOCH_LOSES_MARKER),
+    KEPT_EPOCHS_WITH_POWER_CUTS(
+            shape(3, 2, TRANSACTIONS, POWER_CUTS)
+                    .faults(500, POWER_CUT)
+                    .where(scenario ->
+                            scenario.hasProducerThatKeepsEpoch() && !scenario.startsAtLevel4()),
+            Mark.KEPT_EPOCH_LOSES_MARKER),
     GROUPS_WITH_PAUSES(shape(3, 2, GROUPS).faults(400, PAUSE), Mark.ABANDONED_GROUP_REQUEST_RUNS),
     COMPACTION_WITH_HUNG_DISK(
             shape(3, 2, COMPACTION, LASTING_FAULT).faults(700, HUNG_DISK),

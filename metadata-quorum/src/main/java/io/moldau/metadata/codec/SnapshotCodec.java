@@ -251,6 +251,9 @@ public final class SnapshotCodec {
                     SnapshotRecord.newBuilder()
                             .setDecidedTransaction(TransactionCodec.encode(transaction)));
         }
+        for (var record : TransactionOutcomesCodec.encode(transactions.outcomes())) {
+            write(record);
+        }
     }
 
     private void write(SnapshotRecord.Builder record) throws IOException {

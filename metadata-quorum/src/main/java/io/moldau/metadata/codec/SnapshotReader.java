@@ -108,6 +108,14 @@ final class SnapshotReader {
             case TRANSACTION -> edit.put(TransactionCodec.decode(record.getTransaction()));
             case DECIDED_TRANSACTION ->
                     edit.put(TransactionCodec.decode(record.getDecidedTransaction()));
+            case COMMITTED_EPOCHS ->
+                    edit.changeOutcomes(outcomes ->
+                            TransactionOutcomesCodec.restore(
+                                    record.getCommittedEpochs(), outcomes));
+            case CONFIRMED_MARKERS ->
+                    edit.changeOutcomes(outcomes ->
+                            TransactionOutcomesCodec.restore(
+                                    record.getConfirmedMarkers(), outcomes));
             case KAFKA_IMPORT -> edit.put(ImportCodec.decodeState(record.getKafkaImport()));
             case USER -> edit.put(UserCodec.decode(record.getUser()));
             case DELEGATION_TOKEN -> edit.put(TokenCodec.decode(record.getDelegationToken()));

@@ -120,13 +120,21 @@ final class TransactionCodec {
     }
 
     static io.moldau.proto.metadata.ConfirmTxnMarkers encode(ConfirmTxnMarkers confirm) {
+        var proto = io.moldau.proto.metadata.ConfirmTxnMarkers.newBuilder();
         Map<ProducerEpoch, List<PartitionId>> byProducer = new LinkedHashMap<>();
         for (var marker : confirm.markers()) {
-            byProducer
-                    .computeIfAbsent(marker.producer(), _ -> new ArrayList<>())
-                    .add(marker.partition());
+            var span = marker.span();
+            if (span == null) {
+                byProducer
+                        .computeIfAbsent(marker.producer(), _ -> new ArrayList<>())
+                        .add(marker.partition());
+            } else {
+                proto.addMarkersBuilder()
+                        .setProducer(toProto(marker.producer()))
+                        .addAllPartitions(ProtoValues.byTopic(List.of(marker.partition())))
+                        .setSpan(TransactionOutcomesCodec.encode(span));
+            }
         }
-        var proto = io.moldau.proto.metadata.ConfirmTxnMarkers.newBuilder();
         byProducer.forEach((producer, partitions) ->
                 proto.addMarkersBuilder()
                         .setProducer(toProto(producer))
@@ -138,8 +146,9 @@ final class TransactionCodec {
         var markers = new ArrayList<TxnMarker>();
         for (var marked : proto.getMarkersList()) {
             var producer = fromProto(marked.getProducer());
+            var span = marked.hasSpan() ? TransactionOutcomesCodec.decode(marked.getSpan()) : null;
             ProtoValues.partitions(marked.getPartitionsList())
-                    .forEach(partition -> markers.add(new TxnMarker(producer, partition)));
+                    .forEach(partition -> markers.add(new TxnMarker(producer, partition, span)));
         }
         return new ConfirmTxnMarkers(List.copyOf(markers));
     }

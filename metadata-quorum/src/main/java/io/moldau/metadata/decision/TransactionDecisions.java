@@ -318,20 +318,41 @@ public final class TransactionDecisions {
                         (short) (bumpsEpoch ? epoch + 1 : epoch),
                         isCommit,
                         open.partitions());
-        return new ImageEdit(image).put(decided).trash(image.trash().withOutcome(decided)).build();
+        var edit = new ImageEdit(image).put(decided).trash(image.trash().withOutcome(decided));
+        if (isFirstOfEpoch(existing) && image.supports(FeatureLevel.TRANSACTION_OUTCOMES)) {
+            if (!bumpsEpoch) {
+                edit.changeOutcomes(outcomes -> outcomes.withFirstEnded(existing.producer()));
+            } else if (isCommit) {
+                edit.changeOutcomes(outcomes -> outcomes.withCommitted(existing.producer()));
+            }
+        }
+        return edit.build();
+    }
+
+    /// Returns false if the producer has ended a transaction without an epoch bump in this epoch.
+    private static boolean isFirstOfEpoch(TransactionImage existing) {
+        var last = existing.lastOperation();
+        return last == null || !last.producer().equals(existing.producer());
     }
 
     public static Decision confirmMarkers(ConfirmTxnMarkers command, ClusterImage image) {
+        var after = new ImageEdit(image);
+        boolean recordsOutcomes = image.supports(FeatureLevel.TRANSACTION_OUTCOMES);
         var byTransaction = new HashMap<ProducerEpoch, DecidedTransaction>();
         for (var marker : command.markers()) {
             var decided =
                     byTransaction.computeIfAbsent(marker.producer(), image.transactions()::decided);
             if (decided != null) {
+                if (recordsOutcomes
+                        && decided.keepsEpoch()
+                        && decided.pendingMarkers().contains(marker.partition())) {
+                    after.changeOutcomes(outcomes ->
+                            outcomes.withMarker(decided, marker.partition(), marker.span()));
+                }
                 var pendingMarkers = decided.pendingMarkers().minus(marker.partition());
                 byTransaction.put(marker.producer(), decided.with(pendingMarkers));
             }
         }
-        var after = new ImageEdit(image);
         byTransaction.values().forEach(after::put);
         return done(byTransaction.isEmpty() ? image : after.build());
     }

@@ -6,6 +6,7 @@ import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.LogPosition;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
@@ -27,6 +28,7 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicCommits;
 import io.moldau.metadata.TopicPartitions;
+import io.moldau.metadata.TransactionSpan;
 import io.moldau.metadata.TransactionsImage;
 import io.moldau.metadata.machine.MetadataState;
 import java.util.ArrayList;
@@ -157,7 +159,12 @@ class TransactionsPropertyTest extends MetadataStateProperties {
         }
 
         static MetadataCommand confirmMarker(ProducerEpoch producer, int n) {
-            return new ConfirmTxnMarkers(List.of(new TxnMarker(producer, partition(n))));
+            var span =
+                    n == 3
+                            ? null
+                            : new TransactionSpan(
+                                    new LogPosition(n, 5), new LogPosition(n + 1, 9), n - 1);
+            return new ConfirmTxnMarkers(List.of(new TxnMarker(producer, partition(n), span)));
         }
     }
 

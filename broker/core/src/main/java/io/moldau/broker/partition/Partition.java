@@ -22,10 +22,12 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.DecidedTransaction;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.TransactionSpan;
 import io.moldau.metadata.tier.TieredLogs;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -324,8 +326,22 @@ public final class Partition implements MovableLog, AppendTarget {
 
     /// Writes the marker of a transaction if it is missing. Calls `callback` once the marker is
     /// committed, or with an error if it cannot be committed now. Must run on the shard thread.
-    public void writeMarker(DecidedTransaction decided, Consumer<AppendResult> callback) {
-        writeMarker(decided, 0, callback);
+    ///
+    /// @param callback also gets the transaction's span if the producer keeps its epoch
+    public void writeMarker(
+            DecidedTransaction decided,
+            BiConsumer<AppendResult, @Nullable TransactionSpan> callback) {
+        if (mustWaitForLog()) {
+            whenReady(() -> writeMarker(decided, callback));
+            return;
+        }
+        var span =
+                decided.keepsEpoch() && replica.isLeader()
+                        ? this.<@Nullable TransactionSpan>query(
+                                _ -> components.transactionAppender.spanOf(decided.producer()),
+                                null)
+                        : null;
+        requests.writeMarker(decided, 0, result -> callback.accept(result, span));
     }
 
     /// @param coordinatorEpoch that of a request; only the markers of a reversed link keep it

@@ -6,6 +6,7 @@ import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
 import io.moldau.metadata.MetadataCommand.TxnMarker;
 import io.moldau.metadata.MetadataStore;
@@ -13,6 +14,7 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.TransactionImage.OperationType;
+import io.moldau.metadata.TransactionSpan;
 import io.moldau.metadata.TransactionsImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +63,15 @@ final class TxnMarkerWriter {
     private final AtomicBoolean reportInFlight = new AtomicBoolean();
     private final AtomicBoolean reportScheduled = new AtomicBoolean();
 
-    private record Written(TxnMarker marker, Role.Leadership leadership) {}
+    /// @param marker the key in [#inFlight], which has no span
+    private record Written(
+            TxnMarker marker, Role.Leadership leadership, @Nullable TransactionSpan span) {
+        TxnMarker toConfirm(ClusterImage image) {
+            return image.supports(FeatureLevel.TRANSACTION_OUTCOMES)
+                    ? new TxnMarker(marker.producer(), marker.partition(), span)
+                    : marker;
+        }
+    }
 
     /// @param executor runs the timers
     TxnMarkerWriter(
@@ -98,7 +109,9 @@ final class TxnMarkerWriter {
                 && ended.pendingMarkers().contains(marker.partition())
                 && leadership.isCurrentIn(image)) {
             partition.writeMarker(
-                    ended, result -> onWriteCompleted(new Written(marker, leadership), result));
+                    ended,
+                    (result, span) ->
+                            onWriteCompleted(new Written(marker, leadership, span), result));
         } else {
             inFlight.remove(marker);
         }
@@ -188,10 +201,9 @@ final class TxnMarkerWriter {
         var role =
                 new Role.PartitionLeader(
                         batch.stream().map(Written::leadership).distinct().toList());
+        var markers = batch.stream().map(write -> write.toConfirm(image)).toList();
         var _ =
-                metadata.submit(
-                                role,
-                                new ConfirmTxnMarkers(batch.stream().map(Written::marker).toList()))
+                metadata.submit(role, new ConfirmTxnMarkers(markers))
                         .whenComplete((outcome, failure) -> {
                             if (failure != null) {
                                 releaseAfterBarrier(batch);

@@ -29,6 +29,10 @@ public final class TransactionFixture implements AutoCloseable {
     public static final int NODE = 1;
     private static final String CLUSTER = "transactions";
 
+    /// A marker is committed as soon as it is appended, so tests need not wait for a sync.
+    private static final LogConfig CACHED =
+            LogConfig.defaults().with(LogConfig.WRITE_CACHING, "true");
+
     private final Shards shards = Shards.start(2, "test-shard", Clock.system());
     private final LogManager logs;
     public final InMemoryMetadataStore store = new InMemoryMetadataStore();
@@ -52,8 +56,7 @@ public final class TransactionFixture implements AutoCloseable {
                         List.of(DataDirs.of(LogDirectory.open(directory, Clock.system(), 64))),
                         AssignedReplicas.inMemory());
         replicaManager =
-                new ReplicaManager(
-                        NODE, shards, logs, Clock.system(), _ -> LogConfig.defaults(), (_, _) -> 1);
+                new ReplicaManager(NODE, shards, logs, Clock.system(), _ -> CACHED, (_, _) -> 1);
         store.apply(new SetClusterId(CLUSTER));
         store.apply(new RaiseFeatureLevel(CLUSTER, level));
         replicaManager.start(store.image());

@@ -25,12 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// - At the end of the run, a transaction that was committed or has a visible record lacks none.
 ///
 /// A record may be missing only if it was deleted, alone or with its topic, or if an unclean
-/// election has removed it or its commit marker.
+/// election has removed it. A lost marker changes an outcome only in a run that starts at a feature
+/// level at which the quorum forgets outcomes.
 ///
-/// The transactions of a producer that keeps its epoch differ only by the markers between them.
-/// Three things are therefore exempt: a transaction that a delayed request has ended (see
-/// [LateRequestChecker]), its records in a partition whose marker an unclean election has removed,
-/// and a batch that the leader receives again after it has lost the first copy.
+/// The transactions of a producer that keeps its epoch differ only by the markers between them. Two
+/// things are therefore exempt: a transaction that a delayed request has ended (see
+/// [LateRequestChecker]), and a batch that the leader receives again after it has lost the first
+/// copy.
 public final class TransactionAtomicityChecker {
 
     private enum State {
@@ -130,7 +131,13 @@ public final class TransactionAtomicityChecker {
     }
 
     private boolean isExempt(Origin batch) {
-        return isExempt(batch.transaction()) || mayBeAppendedAgain(batch) || hasLostMarker(batch);
+        return isExempt(batch.transaction())
+                || mayBeAppendedAgain(batch)
+                || (hasLostMarker(batch) && mayForgetOutcomes());
+    }
+
+    private boolean mayForgetOutcomes() {
+        return cluster.scenario().startsAtLevel4();
     }
 
     /// A leader recognizes a late batch by the producer's state, which it loses with the records.
@@ -143,7 +150,7 @@ public final class TransactionAtomicityChecker {
     }
 
     /// Returns true if the transaction had ended, and was open in the log of an uncleanly elected
-    /// leader. Its records there are aborted, or share the outcome of the next transaction.
+    /// leader.
     private boolean hasLostMarker(Origin batch) {
         var decision = decisions.get(batch.transaction());
         boolean isLost =
@@ -179,7 +186,7 @@ public final class TransactionAtomicityChecker {
             int index, int logIndex, ProducerEpoch producer, int lastSequence) {
         var batch = batches.get(new BatchId(logIndex, producer, lastSequence));
         var decision = decisions.get(batch.transaction());
-        return isExempt(batch)
+        return isExempt(batch) || hasLostMarker(batch) // A backup may precede the new marker.
                 ? Optional.empty()
                 : Optional.of(decision != null && decision.isCommit() && decision.index() <= index);
     }
@@ -191,6 +198,7 @@ public final class TransactionAtomicityChecker {
                 && cluster.replicationChecker().hadUncleanElection(logIndex)
                 && (states.get(origin.transaction()) != State.COMMITTED
                         || isExempt(origin)
+                        || hasLostMarker(origin)
                         || mayHaveLostCommitOf(origin));
     }
 
@@ -198,6 +206,10 @@ public final class TransactionAtomicityChecker {
         return !inKeptEpoch.contains(batch.transaction())
                 && cluster.replicationChecker()
                         .mayHaveLostCommitOf(batch.logIndex(), batch.producer());
+    }
+
+    private boolean mayHaveForgottenCommitOf(Origin batch) {
+        return mayForgetOutcomes() && mayHaveLostCommitOf(batch);
     }
 
     /// Called when a `read_committed` consumer has received a record, from any replica.
@@ -216,7 +228,7 @@ public final class TransactionAtomicityChecker {
     /// current records.
     void onAborted(int partition, long record) {
         var origin = sent.get(new SentRecord(partition, record));
-        if (!isExempt(origin) && !mayHaveLostCommitOf(origin)) {
+        if (!isExempt(origin) && !mayHaveForgottenCommitOf(origin)) {
             readAsAborted.add(origin.transaction());
         }
     }
@@ -270,6 +282,7 @@ public final class TransactionAtomicityChecker {
             if (record.logIndex() < replays.size() && !isExempt(origin)) {
                 if (replays.get(record.logIndex()).isVisible(record.value())) {
                     withVisibleRecords.add(origin.transaction());
+                    cluster.context().mark(Mark.COMMIT_LOSES_MARKER, mayHaveLostCommitOf(origin));
                 } else {
                     invisible.put(record, origin);
                 }
@@ -300,7 +313,7 @@ public final class TransactionAtomicityChecker {
         var model = cluster.replicationChecker();
         int partition = record.logIndex();
         if (replay.isAborted(record.value())) {
-            return mayHaveLostCommitOf(origin) ? Mark.COMMIT_LOSES_MARKER : null;
+            return mayHaveForgottenCommitOf(origin) ? Mark.COMMIT_LOSES_MARKER : null;
         }
         if (cluster.latestImage().topic(origin.topicId()) == null) {
             return Mark.COMMIT_SPANS_RECREATION;

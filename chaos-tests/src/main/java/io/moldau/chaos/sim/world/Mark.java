@@ -12,7 +12,7 @@ public enum Mark {
     COMMIT_IS_PARTLY_DELETED,
     /// An unclean election has removed records of a committed transaction.
     COMMIT_LOSES_RECORDS,
-    /// An unclean election has removed a commit marker, and the records before it are aborted.
+    /// An unclean election has removed a commit marker, but not the records before it.
     COMMIT_LOSES_MARKER,
     /// A transaction commits although the data topic was recreated after one of its batches.
     COMMIT_SPANS_RECREATION,

@@ -9,11 +9,13 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ConfirmedMarkers.LostMarker;
 import io.moldau.metadata.DecidedTransaction;
+import io.moldau.metadata.LogPosition;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
-import io.moldau.metadata.TransactionImage.LastOperation;
-import io.moldau.metadata.TransactionImage.OperationType;
+import io.moldau.metadata.Role;
+import io.moldau.metadata.TransactionSpan;
 import io.moldau.metadata.TransactionsImage;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -44,6 +46,10 @@ public final class TransactionAppender {
 
     /// The log end offset at which the metadata last had no transaction in this partition.
     private long stableEndOffset = -1;
+
+    /// The leader epoch in which the log was searched for lost markers. A log loses records only
+    /// between two epochs.
+    private int restoredLeaderEpoch = -1;
 
     /// @param image supplies an image that is at least as new as any response that this node has
     ///   sent
@@ -81,6 +87,7 @@ public final class TransactionAppender {
     ///
     /// @throws KafkaStorageException see [Replica#append]
     AppendResult append(ByteBuffer records, AppendOptions options) {
+        restoreLostMarkers();
         var producer = producerOf(records);
         var log = replica.logHandle().log().transactions();
         short openEpoch = log.openEpochOf(producer.producerId());
@@ -177,24 +184,21 @@ public final class TransactionAppender {
     }
 
     /// Ends the transactions that are open in the log but absent from the metadata. This happens if
-    /// a marker was lost in a disk failure or an unclean election, or if the log was copied from
-    /// another system.
+    /// a marker was lost in a power failure, a disk failure or an unclean election, or if the log
+    /// was copied from another system.
     ///
     /// @return the number of transactions that were ended
     /// @throws KafkaStorageException see [Replica#append]
     public int endOrphans() {
         var currentImage = image.get();
-        var topic = currentImage.topic(partition.topicId());
-        if (topic == null
-                || !topic.hasPartition(partition.partition())
-                || topic.partitions().get(partition.partition()).leaderEpoch()
-                        != replica.leaderEpoch()) {
-            // An image from before this leadership may lack transactions of the previous leader.
+        if (!hasThisLeadership(currentImage)) {
             return 0;
         }
+        // By the time a client needs the producer state, the outcomes may have been dropped.
+        replica.logHandle().log().transactions().loadIfRecoveredOpen();
         pendingCut.run();
         var transactions = currentImage.transactions();
-        int ended = 0;
+        int ended = restoreLostMarkers(transactions);
         for (var open : replica.logHandle().log().transactions().open()) {
             var producer = new ProducerEpoch(open.producerId(), open.producerEpoch());
             if (!transactions.includes(producer, partition)
@@ -212,6 +216,80 @@ public final class TransactionAppender {
         return ended;
     }
 
+    /// An image from before this leadership may lack transactions of the previous leader.
+    private boolean hasThisLeadership(ClusterImage current) {
+        return new Role.Leadership(partition, replica.leaderEpoch()).isCurrentIn(current);
+    }
+
+    /// Must precede each batch and marker. If a producer keeps its epoch, they would otherwise add
+    /// the records whose marker is lost to its next transaction.
+    private void restoreLostMarkers() {
+        if (restoredLeaderEpoch == replica.leaderEpoch()) {
+            return;
+        }
+        var current = image.get();
+        var log = replica.logHandle().log();
+        // Loads the producer state.
+        if (log.transactions().firstOpenOffset() < log.logEndOffset()) {
+            pendingCut.run();
+            var _ = restoreLostMarkers(current.transactions());
+        }
+        if (hasThisLeadership(current)) {
+            restoredLeaderEpoch = replica.leaderEpoch();
+        }
+    }
+
+    /// Writes the markers without an epoch bump that were confirmed, but are not in this log.
+    ///
+    /// @return their number
+    private int restoreLostMarkers(TransactionsImage transactions) {
+        int restored = 0;
+        for (var open : replica.logHandle().log().transactions().open()) {
+            var producer = new ProducerEpoch(open.producerId(), open.producerEpoch());
+            var first = positionOf(open.currentTxnStartOffset());
+            var lost =
+                    transactions
+                            .outcomes()
+                            .lostMarker(producer, partition, first, open.lastSequence());
+            if (lost != LostMarker.NONE) {
+                LOGGER.atWarn()
+                        .addKeyValue("partition", context)
+                        .addKeyValue("producer", producer)
+                        .addKeyValue("from", open.currentTxnStartOffset())
+                        .addKeyValue("marker", lost)
+                        .log("replacing a lost transaction marker");
+                var _ =
+                        replica.appendMarker(
+                                marker(producer, producer.epoch(), lost == LostMarker.COMMIT));
+                restored++;
+            }
+        }
+        return restored;
+    }
+
+    /// Returns where the producer's transaction is, if its marker is written next.
+    public TransactionSpan spanOf(ProducerEpoch producer) {
+        var log = replica.logHandle().log();
+        var end = new LogPosition(replica.leaderEpoch(), log.logEndOffset());
+        var state = log.transactions().viewOf(producer.producerId());
+        if (state == null || state.producerEpoch() != producer.epoch()) {
+            return new TransactionSpan(end, end, -1);
+        }
+        long first = state.currentTxnStartOffset();
+        return new TransactionSpan(first < 0 ? end : positionOf(first), end, state.lastSequence());
+    }
+
+    /// The leader epoch of a deleted record is unknown. The first position at which the transaction
+    /// can still have a record identifies it as well.
+    private LogPosition positionOf(long firstOffset) {
+        var log = replica.logHandle().log();
+        long offset =
+                log.epochOf(firstOffset).isPresent()
+                        ? firstOffset
+                        : Math.max(firstOffset, log.logStartOffset());
+        return new LogPosition(log.epochOf(offset).orElse(replica.leaderEpoch()), offset);
+    }
+
     /// Writes the missing marker of a producer's previous transaction. The producer has since
     /// started another transaction or no longer exists.
     private void endPrevious(ProducerEpoch previous, TransactionsImage transactions) {
@@ -220,14 +298,8 @@ public final class TransactionAppender {
             writeMarker(decided);
             return;
         }
-        // All markers had been written, so this one was lost in a disk failure or an unclean
-        // election. Unless the commit has bumped the epoch, it may be that of a later transaction.
-        var current = transactions.byProducerId(previous.producerId());
-        boolean isCommit =
-                current != null
-                        && !current.producer().equals(previous)
-                        && new LastOperation(previous, OperationType.COMMITTED)
-                                .equals(current.lastOperation());
+        // All markers had been written, so this one was lost.
+        boolean isCommit = transactions.hasCommittedWithEpochBump(previous);
         var _ = replica.appendMarker(marker(previous, previous.epoch(), isCommit));
     }
 
@@ -238,6 +310,7 @@ public final class TransactionAppender {
     /// @throws KafkaStorageException see [Replica#append]
     AppendResult writeMarker(DecidedTransaction decided) {
         pendingCut.run();
+        restoreLostMarkers();
         var producer = decided.producer();
         var log = replica.logHandle().log();
         if (log.transactions().openEpochOf(producer.producerId()) != producer.epoch()) {
