@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.testing.TestClients;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
@@ -28,7 +29,7 @@ final class TimedProducer implements AutoCloseable {
     record Latencies(double p50Ms, double p99Ms) {
         @Override
         public String toString() {
-            return "p50 %.1f ms, p99 %.1f ms".formatted(p50Ms, p99Ms);
+            return String.format(Locale.ROOT, "p50 %.1f ms, p99 %.1f ms", p50Ms, p99Ms);
         }
     }
 

@@ -15,6 +15,7 @@ import io.moldau.broker.storage.DataDirs;
 import io.moldau.broker.storage.LogDirMover;
 import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
+import io.moldau.log.LogConfig;
 import io.moldau.log.TimestampOffset;
 import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.MetadataCommand;
@@ -101,7 +102,8 @@ class BlockingOperationsTest {
     void requestsWaitInOrderForALogThatIsBeingOpened() {
         try (var fixture = start("a")) {
             block(disk, _ -> true);
-            fixture.createTopic(TOPIC, 1);
+            // Without a sync, the fetch sees exactly the appends that precede it.
+            fixture.createTopic(TOPIC, 1, LogConfig.defaults().with("write.caching", "true"));
             var partition = fixture.partition(TOPIC, 0);
 
             var first = append(partition);

@@ -51,7 +51,9 @@ class PartitionTierTest {
                                 "local.retention.ms",
                                 "3600000",
                                 "retention.ms",
-                                "-1")));
+                                "-1",
+                                "write.caching", // An append then completes within its task.
+                                "true")));
         partition = fixture.partition("orders", 0);
         publish(TIER, 1);
         assertThat(CompletableFuture.supplyAsync(this::appendOldRecord, partition::execute).join())

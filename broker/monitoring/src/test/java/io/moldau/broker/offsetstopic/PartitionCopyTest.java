@@ -3,6 +3,7 @@ package io.moldau.broker.offsetstopic;
 import static io.moldau.broker.partition.ReplicaManagerFixture.NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.moldau.env.Clock;
@@ -204,6 +205,7 @@ class PartitionCopyTest {
                         new SimpleRecord(1, hex("00017f"), null),
                         new SimpleRecord(1, OFFSET.encode(), ByteBuffer.allocate(1)));
         fixture.log().append(fixture.log().state(null), batch);
+        await().until(copy::isCommitted);
 
         update();
 
@@ -315,6 +317,7 @@ class PartitionCopyTest {
 
     private void update() {
         assertThat(copy.update(new GroupsByPartition(fixture.store), 0)).isTrue();
+        await().until(copy::isCommitted);
     }
 
     private void assertCopied() {

@@ -101,6 +101,7 @@ class DashboardMetricsTest {
         await().until(() ->
                 node.metrics().stream()
                         .anyMatch(line -> line.startsWith("moldau_remote_local_bytes{")));
+        node.commands().run("cluster upgrade status"); // Probes the idle disk.
         var lines = node.metrics();
         exported =
                 lines.stream()

@@ -452,7 +452,7 @@ class FetchHandlerTest {
                 .execute(() ->
                         partition.append(
                                 ReplicaManagerFixture.batch(values),
-                                new AppendOptions(false, 1000, false),
+                                new AppendOptions(true, 10_000, false),
                                 _ -> done.complete(null)));
         done.orTimeout(10, TimeUnit.SECONDS).join();
     }

@@ -191,7 +191,7 @@ class FetchLimitsPropertyTest {
                 .execute(() ->
                         partition.append(
                                 batch,
-                                new AppendOptions(false, 1000, false),
+                                new AppendOptions(true, 10_000, false),
                                 _ -> done.complete(null)));
         done.orTimeout(10, TimeUnit.SECONDS).join();
     }

@@ -104,7 +104,7 @@ class ListOffsetsHandlerTest {
                 .shard()
                 .execute(() ->
                         partition.append(
-                                batch, new AppendOptions(false, 1000, false), appended::complete));
+                                batch, new AppendOptions(true, 10_000, false), appended::complete));
         assertThat(appended.orTimeout(10, TimeUnit.SECONDS).join())
                 .isInstanceOf(AppendResult.Appended.class);
     }

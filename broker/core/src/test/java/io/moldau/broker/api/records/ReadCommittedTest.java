@@ -141,7 +141,7 @@ class ReadCommittedTest {
                 .execute(() ->
                         partition.append(
                                 ReplicaManagerFixture.batch(value),
-                                new AppendOptions(false, 1000, false),
+                                new AppendOptions(true, 10_000, false),
                                 done::complete));
         assertThat(done.orTimeout(10, TimeUnit.SECONDS).join())
                 .isInstanceOf(AppendResult.Appended.class);

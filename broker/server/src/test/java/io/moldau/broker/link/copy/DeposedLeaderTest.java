@@ -2,6 +2,7 @@ package io.moldau.broker.link.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.link.LinkedQuorum;
@@ -133,6 +134,7 @@ class DeposedLeaderTest {
                 assertThat(task.onShard(log -> log.append(offset, batch.buffer())).join())
                         .isInstanceOf(AppendResult.Appended.class);
             }
+            await().until(this::position, synced -> synced.highWatermark() == synced.endOffset());
         }
 
         LinkedLog.Position position() {
