@@ -84,6 +84,14 @@ public final class FlushState {
                 || (!segments.isEmpty() && segments.last().baseOffset() > recoveryPoint);
     }
 
+    /// See [PartitionLog#hasOldRecoveryPoint].
+    boolean isOld(LogConfig config, long unflushedRecords) {
+        return unflushedRecords > 0
+                && !config.writeCaching()
+                && context.clock().monotonicMs() - lastFlushMs
+                        >= context.journal().limits().ageMsMax();
+    }
+
     private boolean isDueBySettings(LogConfig config, long unflushedRecords) {
         return unflushedRecords >= config.flushMessages()
                 || (config.flushMs() != Long.MAX_VALUE

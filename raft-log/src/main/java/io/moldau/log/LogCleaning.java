@@ -108,7 +108,7 @@ public final class LogCleaning {
     /// Stores the marker of [#onGap()] before the first gap of a log that is not compacted itself.
     /// Recovery would otherwise truncate the records after the gap, although they are synced.
     void beforeGap() {
-        if (mayHaveGaps() || config.acknowledgesFromPageCache()) {
+        if (mayHaveGaps()) {
             return;
         }
         cleanedUpTo = 1;

@@ -471,6 +471,12 @@ public final class PartitionLog {
         return flushes.isDue(config, segments, unflushedRecords());
     }
 
+    /// Returns true if records that the journal has synced have been beyond the recovery point for
+    /// long. Until a flush, recovery would take their corruption for a torn write.
+    public boolean hasOldRecoveryPoint() {
+        return flushes.isOld(config, unflushedRecords());
+    }
+
     /// Begins a flush of all records appended so far.
     public FlushTicket beginFlush() {
         appender.writePendingAborts();

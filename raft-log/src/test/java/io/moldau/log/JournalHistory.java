@@ -243,7 +243,7 @@ final class JournalHistory {
             case 18 -> subject.replaceUnusedEpoch();
             case 19, 20 -> directory.checkpoint();
             case 21, 22, 23 -> {
-                directory.journal().maintain();
+                directory.maintainJournal();
                 directory.sweepAll();
             }
             default -> {

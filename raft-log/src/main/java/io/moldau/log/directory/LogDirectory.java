@@ -511,6 +511,22 @@ public final class LogDirectory implements AutoCloseable {
         release(log);
     }
 
+    /// Lets the journal reuse and delete its files. An abandoned log that is never opened again,
+    /// because its partition is gone, would otherwise keep them. Call every few seconds. Blocks.
+    public void maintainJournal() {
+        journal.maintain();
+        for (var partition : abandoned) {
+            if (journal.isUnsettled(pathOf(partition)) && !syncFailures.containsKey(partition)) {
+                synchronized (lockFor(partition)) {
+                    var pending = releasedLogOps.get(partition);
+                    if (pending == null || !pending.isRunning()) {
+                        journal.trySettle(pathOf(partition));
+                    }
+                }
+            }
+        }
+    }
+
     /// Like [#abandonLog], for whichever log of the partition is open or being loaded, if any.
     public void abandonIfOpen(TopicPartition partition) {
         synchronized (lockFor(partition)) {

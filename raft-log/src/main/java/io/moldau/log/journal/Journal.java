@@ -70,13 +70,21 @@ public final class Journal {
     /// Restores the segments from the files that an earlier process has left, and deletes those.
     /// Must be called before a log is opened.
     public void recover() {
-        intact = JournalReplay.run(disk, root, pool);
+        intact =
+                JournalReplay.run(disk, root, pool)
+                        && !disk.exists(root.resolve(JournalFormat.LOSS_FILE));
         inMemory = disk.isInMemory(root);
     }
 
-    /// Returns false if [#recover] has found that synced entries or the bytes before them are lost.
+    /// Returns false if a [#recover], also that of an earlier start, has found that synced entries
+    /// or the bytes before them are lost.
     public boolean wasIntact() {
         return intact;
+    }
+
+    /// Ends the report of [#wasIntact] for later starts, once its consequences are durable.
+    public void onLossHandled() {
+        disk.delete(root.resolve(JournalFormat.LOSS_FILE));
     }
 
     public JournalLimits limits() {
@@ -91,7 +99,7 @@ public final class Journal {
     /// Lets the logs use the journal from their next flush on, unless the directory is in memory.
     /// Later calls do nothing. Does no I/O.
     ///
-    /// @param thread writes the frames; it must not wait for other work
+    /// @param thread writes the frames, one task at a time; it must not wait for other work
     public synchronized void enable(Executor thread, SyncListener listener) {
         if (enabled == null && !inMemory) {
             nextSegmentId.set(JournalFile.randomLong() >>> 2);
@@ -132,7 +140,23 @@ public final class Journal {
             }
             writing = true;
         }
-        state.thread().execute(() -> writeQueued(state));
+        boolean isScheduled = false;
+        try {
+            state.thread().execute(() -> writeQueued(state));
+            isScheduled = true;
+        } finally {
+            if (!isScheduled) { // The thread could not be started. The next call tries again.
+                setIdle();
+            }
+        }
+    }
+
+    private synchronized void setIdle() {
+        writing = false;
+    }
+
+    private synchronized boolean hasUnscheduledEntries() {
+        return !writing && !queue.isEmpty();
     }
 
     private void writeQueued(Enabled state) {
@@ -181,7 +205,7 @@ public final class Journal {
         if (state == null) {
             return;
         }
-        if (state.files().hasOldFiles()) {
+        if (state.files().hasOldFiles() || hasUnscheduledEntries()) {
             checksAge = true;
             submit(List.of(), () -> {});
         } else {
@@ -203,9 +227,19 @@ public final class Journal {
     ///   entries then stay, and the next start replays them.
     public void settle(Path directory) {
         var segment = released.get(directory);
-        if (segment == null) {
-            return;
+        if (segment != null) {
+            synchronized (segment) {
+                settle(directory, segment);
+            }
         }
+    }
+
+    /// Returns true if the directory's log was released, and has not been settled since.
+    public boolean isUnsettled(Path directory) {
+        return released.containsKey(directory);
+    }
+
+    private void settle(Path directory, JournaledSegment segment) {
         if (disk.exists(segment.marker())) {
             var file = Segment.open(disk, pool, directory, segment.file().baseOffset(), 0).file();
             try {
@@ -217,6 +251,15 @@ public final class Journal {
             disk.syncDirectory(directory);
         }
         discard(directory);
+    }
+
+    /// Like [#settle], but leaves a failure to be reported when the entries' file is due.
+    public void trySettle(Path directory) {
+        try {
+            settle(directory);
+        } catch (UncheckedIOException e) {
+            LOGGER.atDebug().setCause(e).log("failed to sync a closed log");
+        }
     }
 
     /// Like [#settle], for a directory that is about to be renamed whatever the outcome.

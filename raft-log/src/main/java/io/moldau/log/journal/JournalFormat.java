@@ -33,6 +33,9 @@ public final class JournalFormat {
     private static final int SEQUENCE = 16;
     private static final byte[] PADDING = new byte[BLOCK_BYTES];
 
+    /// Exists from a replay that has found a loss until the node has drawn the consequences.
+    static final String LOSS_FILE = "journal.incomplete";
+
     private static final String MARKER_SUFFIX = ".journaled";
     private static final Pattern FILE = Pattern.compile("[0-9]+\\.([0-9a-f]{16})\\.journal");
     private static final Pattern MARKER =

@@ -13,6 +13,5 @@ import org.jspecify.annotations.NullMarked;
 public record JournalLimits(
         int fileBytesMin, int fileBytesMax, int filesMax, int entryBytesMax, long ageMsMax) {
     public static final JournalLimits DEFAULTS =
-            new JournalLimits(
-                    1 << 20, 32 << 20, 16, Integer.getInteger("tune.entry", 256 << 10), 300_000);
+            new JournalLimits(1 << 20, 32 << 20, 16, 256 << 10, 300_000);
 }

@@ -1,10 +1,13 @@
 package io.moldau.log.journal;
 
 import io.moldau.env.Disk;
+import io.moldau.env.DiskErrorType;
 import io.moldau.log.segment.FilePool;
 import io.moldau.log.segment.PooledFile;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentNames;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -44,7 +47,7 @@ final class JournalReplay {
 
     /// Returns false if synced bytes were lost.
     ///
-    /// @throws java.io.UncheckedIOException on a disk error; the journal then stays
+    /// @throws UncheckedIOException on a disk error; the journal then stays
     static boolean run(Disk disk, Path root, FilePool pool) {
         var stored = new StoredJournal(disk, root);
         if (stored.files().isEmpty()) {
@@ -58,6 +61,13 @@ final class JournalReplay {
         } finally {
             replay.targets.values().forEach(target -> target.file.abandon());
         }
+        boolean isIntact =
+                stored.isIntact()
+                        && replay.targets.values().stream().noneMatch(target -> target.hasGap);
+        if (!isIntact) { // A rename needs no free space.
+            disk.rename(stored.files().getFirst(), root.resolve(JournalFormat.LOSS_FILE));
+            disk.syncDirectory(root);
+        }
         stored.files().forEach(disk::delete);
         disk.syncDirectory(root);
         LOGGER.atInfo()
@@ -65,9 +75,6 @@ final class JournalReplay {
                 .addKeyValue("segments", replay.targets.size())
                 .addKeyValue("bytes", replay.bytes)
                 .log("replayed the journal");
-        boolean isIntact =
-                stored.isIntact()
-                        && replay.targets.values().stream().noneMatch(target -> target.hasGap);
         if (!isIntact) {
             LOGGER.atError()
                     .addKeyValue("directory", root)
@@ -84,9 +91,22 @@ final class JournalReplay {
             return;
         }
         int count = entry.bytes().remaining();
-        target.file.write(entry.bytes().duplicate(), entry.position());
+        try {
+            target.file.write(entry.bytes().duplicate(), entry.position());
+        } catch (UncheckedIOException e) {
+            // A full file system that copies on write cannot even replace bytes with themselves.
+            if (DiskErrorType.of(e) != DiskErrorType.FULL || !has(target.file, entry)) {
+                throw e;
+            }
+        }
         target.sizeBytes = Math.max(target.sizeBytes, (long) entry.position() + count);
         bytes += count;
+    }
+
+    private static boolean has(PooledFile file, JournalFormat.Entry entry) {
+        var found = ByteBuffer.allocate(entry.bytes().remaining());
+        var _ = file.read(found, entry.position());
+        return found.flip().equals(entry.bytes());
     }
 
     private Target open(Path segment) {

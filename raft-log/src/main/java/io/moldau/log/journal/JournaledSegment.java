@@ -49,10 +49,11 @@ public final class JournaledSegment {
         return file.directory().resolve(JournalFormat.markerName(file.baseOffset(), id));
     }
 
-    /// The caller must sync the partition directory before it submits an entry.
+    /// The caller must sync the partition directory before it submits an entry. On ext4 without a
+    /// journal, that alone would not write the marker's inode.
     public void createMarker() {
-        try {
-            file.disk().create(marker()).close();
+        try (var channel = file.disk().create(marker())) {
+            channel.force(true);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create " + marker(), e);
         }

@@ -1,6 +1,7 @@
 package io.moldau.log.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
@@ -35,6 +36,7 @@ class JournalTest implements Clock {
     private LogDirectory directory;
     private long nowMs = 1_700_000_000_000L;
     private int syncs;
+    private boolean canStartThread = true;
 
     @Override
     public long wallMs() {
@@ -50,7 +52,14 @@ class JournalTest implements Clock {
     void start() {
         Assumptions.assumeFalse(Disk.system().isInMemory(root), "tmpfs has no journal");
         directory = LogDirectory.open(root, this, 64);
-        directory.journal().enable(Runnable::run, (_, _) -> syncs++);
+        directory.journal().enable(this::execute, (_, _) -> syncs++);
+    }
+
+    private void execute(Runnable task) {
+        if (!canStartThread) {
+            throw new OutOfMemoryError("unable to create native thread");
+        }
+        task.run();
     }
 
     @AfterEach
@@ -107,7 +116,7 @@ class JournalTest implements Clock {
     private void corruptFrame(int number) throws IOException {
         try (var channel =
                 FileChannel.open(files(".journal").getFirst(), StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.allocate(8), number * JournalFormat.BLOCK_BYTES + 24L);
+            channel.write(ByteBuffer.allocate(8), (long) number * JournalFormat.BLOCK_BYTES + 24L);
         }
     }
 
@@ -192,6 +201,23 @@ class JournalTest implements Clock {
     }
 
     @Test
+    void corruptionIsReportedAtEachStartUntilItIsHandled() throws IOException {
+        loseTwoJournaledRecords();
+        corruptFrame(0);
+        start();
+        directory.abandon();
+
+        start();
+        boolean wasIntact = directory.journal().wasIntact();
+        directory.journal().onLossHandled();
+        directory.abandon();
+        start();
+
+        assertThat(wasIntact).isFalse();
+        assertThat(directory.journal().wasIntact()).isTrue();
+    }
+
+    @Test
     void aReplayDoesNotWriteThroughAHardLink(@TempDir Path other) throws IOException {
         loseTwoJournaledRecords();
         var link = Files.createLink(other.resolve("copy"), files(".log").getFirst());
@@ -223,10 +249,48 @@ class JournalTest implements Clock {
         assertThat(journalText()).contains("a secret");
 
         nowMs += JournalLimits.DEFAULTS.ageMsMax() + 1;
-        directory.journal().maintain();
+        directory.maintainJournal();
         appendAndSync(List.of(log), "later");
 
         assertThat(journalText()).doesNotContain("a secret").contains("later");
+    }
+
+    @Test
+    void anAbandonedLogThatIsNeverOpenedAgainDoesNotKeepItsCopies() throws IOException {
+        var log = flushedLog(0);
+        appendAndSync(List.of(log), "a secret");
+        directory.abandonLog(log);
+        directory.maintainJournal();
+
+        nowMs += JournalLimits.DEFAULTS.ageMsMax() + 1;
+        directory.maintainJournal();
+
+        assertThat(journalText()).doesNotContain("a secret");
+    }
+
+    @Test
+    void theRecoveryPointOfAQuietLogBecomesOld() {
+        var log = flushedLog(0);
+        appendAndSync(List.of(log), "second");
+        assertThat(log.hasOldRecoveryPoint()).isFalse();
+
+        nowMs += JournalLimits.DEFAULTS.ageMsMax();
+
+        assertThat(log.hasOldRecoveryPoint()).isTrue();
+    }
+
+    @Test
+    void entriesAreWrittenAfterTheThreadHasFailedToStart() {
+        var log = flushedLog(0);
+        appendAndSync(List.of(log), "second");
+        canStartThread = false;
+        assertThatThrownBy(() -> appendAndSync(List.of(log), "third"))
+                .isInstanceOf(OutOfMemoryError.class);
+        canStartThread = true;
+
+        directory.maintainJournal();
+
+        assertThat(syncs).isEqualTo(2);
     }
 
     private String journalText() throws IOException {

@@ -32,7 +32,7 @@ record PartitionRetention(
         if (deletedSegments) {
             replica.onLogStartAdvanced();
         }
-        if (log.flushDue()) {
+        if (log.flushDue() || log.hasOldRecoveryPoint()) {
             replica.logHandle().startFlush();
         }
         return deletedSegments;

@@ -73,10 +73,10 @@ final class DirectoryMaintenance implements AutoCloseable {
 
     private void sweep(LogDirectory logs) {
         logs.closeIdleFiles();
-        logs.journal().maintain();
         logs.truncatedCopies()
                 .removeIf(copy -> logManager.truncatedCopies().isObsolete(copy, clock.wallMs()));
         logs.pruneRemovedStrays();
+        logs.maintainJournal();
         if (logs.isSweepDue() && (deletionThread == null || !deletionThread.isAlive())) {
             deletionThread =
                     threadBuilder("file-deletion").start(() -> runStep(LogDirectory::sweep));
