@@ -2,6 +2,7 @@ package io.moldau.metadata;
 
 import io.moldau.env.HostPort;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,18 @@ public record NodeImage(
     /// Describes each impairment of a running node. Nearly full disks are omitted, because they are
     /// reported with their free space whether or not the controller has acted.
     public List<String> describeImpairments() {
+        return describeExcept(Set.of(Impairment.Cause.DISK_LOW));
+    }
+
+    /// Describes the impairments for which the node is not ready. With a disk that only syncs
+    /// slowly it serves its clients, and may do so for ever.
+    public List<String> describeUnreadiness() {
+        return describeExcept(Set.of(Impairment.Cause.DISK_LOW, Impairment.Cause.DISK_SLOW));
+    }
+
+    private List<String> describeExcept(Set<Impairment.Cause> omitted) {
         return impairments.stream()
-                .filter(impairment -> !fenced && impairment.cause() != Impairment.Cause.DISK_LOW)
+                .filter(impairment -> !fenced && !omitted.contains(impairment.cause()))
                 .map(impairment -> impairment.describe(id))
                 .toList();
     }

@@ -42,8 +42,12 @@ public record ReplicaHealth(Map<Integer, NodeImage> nodes, @Nullable PartitionId
     }
 
     /// Returns true if the follower belongs in the ISR only while `min.insync.replicas` requires
-    /// it. A leader in controlled shutdown excludes no follower, because it needs a successor.
-    public boolean isExcludedFromIsr(int follower, int leader) {
+    /// it. A leader in controlled shutdown excludes no follower, because it needs a successor. A
+    /// disk that merely syncs slowly can do so for ever, so it is never the second copy that is
+    /// given up.
+    ///
+    /// @param others the size of the ISR without the follower
+    public boolean isExcludedFromIsr(int follower, int leader, int others) {
         int followerSeverity = severity(follower);
         if (followerSeverity == 0 || followerSeverity <= severity(leader)) {
             return false;
@@ -51,7 +55,7 @@ public record ReplicaHealth(Map<Integer, NodeImage> nodes, @Nullable PartitionId
         var leaderNode = nodes.get(leader);
         return leaderNode != null
                 && leaderNode.eligible()
-                && (has(follower, Cause.DISK_SLOW)
+                && ((has(follower, Cause.DISK_SLOW) && others > 1)
                         || has(follower, Cause.NODE_SLOW)
                         || has(follower, Cause.DISK_STALLED)
                         || has(follower, Cause.METADATA_STALLED));

@@ -265,6 +265,23 @@ class ImpairmentDecisionsTest {
     }
 
     @Test
+    void aSlowDiskNeverLeavesOneInSyncReplica() {
+        create("t", 1, 1, 2);
+
+        impair(1, Cause.DISK_SLOW);
+
+        assertState("t", 2, 1, 2);
+    }
+
+    @Test
+    void aNodeWithASlowDiskIsReady() {
+        impair(1, Cause.DISK_SLOW);
+
+        assertThat(image.nodes().get(1).describeImpairments()).hasSize(1);
+        assertThat(image.nodes().get(1).describeUnreadiness()).isEmpty();
+    }
+
+    @Test
     void aSlowDiskRequiresItsFeatureLevel() {
         var old =
                 after(

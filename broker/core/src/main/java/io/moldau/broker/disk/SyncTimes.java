@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SyncTimes {
     /// A larger sync measures the disk's throughput and the load, not the disk's latency.
-    private static final long COMPARABLE_BYTES_MAX = 4 << 20;
+    private static final long COMPARABLE_BYTES_MAX = 1 << 20;
 
     /// With this many samples, one outlier does not change the median.
     private static final int SAMPLES_MIN = 3;

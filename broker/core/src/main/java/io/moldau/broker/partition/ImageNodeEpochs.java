@@ -26,7 +26,7 @@ record ImageNodeEpochs(int self, ReplicaHealth health) implements NodeEpochs {
     }
 
     @Override
-    public boolean isExcludedFromIsr(int nodeId) {
-        return health.isExcludedFromIsr(nodeId, self);
+    public boolean isExcludedFromIsr(int nodeId, int isrSize) {
+        return health.isExcludedFromIsr(nodeId, self, isrSize);
     }
 }

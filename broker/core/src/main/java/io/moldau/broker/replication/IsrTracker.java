@@ -131,7 +131,7 @@ class IsrTracker {
         if (follower.inIsr()) {
             return leader.staysInSync(follower, nowMs);
         }
-        if (hasMinIsr() && nodes.isExcludedFromIsr(follower.node)) {
+        if (hasMinIsr() && nodes.isExcludedFromIsr(follower.node, image.isr().size())) {
             return false;
         }
         // A follower that is too slow to stay in the ISR would be removed again immediately.

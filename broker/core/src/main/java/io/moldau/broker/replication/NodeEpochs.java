@@ -13,7 +13,9 @@ public interface NodeEpochs {
 
     /// Returns true if the node's replica is impaired, and may join the ISR only while that is
     /// smaller than `min.insync.replicas`.
-    default boolean isExcludedFromIsr(int node) {
+    ///
+    /// @param isrSize without that node
+    default boolean isExcludedFromIsr(int node, int isrSize) {
         return false;
     }
 }

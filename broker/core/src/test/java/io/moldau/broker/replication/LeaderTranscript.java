@@ -169,7 +169,7 @@ final class LeaderTranscript extends Transcript {
                     }
 
                     @Override
-                    public boolean isExcludedFromIsr(int node) {
+                    public boolean isExcludedFromIsr(int node, int isrSize) {
                         return impaired.contains(node);
                     }
                 };

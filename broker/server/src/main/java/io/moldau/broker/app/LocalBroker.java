@@ -112,7 +112,7 @@ final class LocalBroker implements LocalNode {
 
     private static boolean maySyncSlowly(DataDir directory) {
         var median = directory.syncTimes().median();
-        return median != null && median.nanos() >= REPORTED_SYNC_NANOS_MIN;
+        return median != null && median.isAwaited() && median.nanos() >= REPORTED_SYNC_NANOS_MIN;
     }
 
     private static boolean isLow(DataDir directory) {

@@ -53,7 +53,7 @@ record LocalHealth(
     /// Returns why the node is not ready, or an empty string.
     String problem() {
         var self = node.quorum().image().node(node.nodeId());
-        return stall().orElse(self == null ? "" : String.join(" ", self.describeImpairments()));
+        return stall().orElse(self == null ? "" : String.join(" ", self.describeUnreadiness()));
     }
 
     /// Describes the disk that this node is waiting for, whether or not the controller knows.
