@@ -3,6 +3,7 @@ package io.moldau.metadata.decision;
 import io.moldau.metadata.election.BestLog;
 import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.metadata.election.LogComparison;
+import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.election.LogReport;
 import java.util.Collection;
 import java.util.List;
@@ -66,7 +67,7 @@ final class ComparisonEdit {
         hasWaitEnded = true;
     }
 
-    /// A replica that was killed since its last report no longer knows the former leadership.
+    /// A replica that was killed since its last report may no longer know the former leadership.
     void add(LogReport report) {
         var earlier = reports.get(report.nodeId());
         if (report.log().lostUpTo() > 0
@@ -114,9 +115,11 @@ final class ComparisonEdit {
     /// eligible yet, because a node reports its logs before it is unfenced.
     ///
     /// @param elr its members are offline
+    /// @param minIsr the number of replicas that a commit needs
     /// @param isUnclean whether the operator accepts the loss of what only an absent replica has
     @Nullable BestLog bestLog(
             List<Integer> replicas,
+            int minIsr,
             List<Integer> elr,
             List<Integer> lastLeader,
             PartitionRules rules,
@@ -136,7 +139,7 @@ final class ComparisonEdit {
                     (isUnclean || lastInSync.stream().anyMatch(reports::containsKey))
                             && (hasAll
                                     || (hasWaitEnded
-                                            && (hasEnoughSynced(replicas, elr, rules)
+                                            && (hasEnoughSynced(minIsr, elr)
                                                     || mayOmitAbsentReplicas(
                                                             former, elr, lastLeader, rules))));
         }
@@ -155,22 +158,24 @@ final class ComparisonEdit {
                 .toList();
     }
 
-    /// Returns true if a synced replica was a candidate for `best`, and no replica knows of a
-    /// committed record beyond it.
+    /// Returns true if a synced replica was a candidate for `best`, and no replica knows of a lost
+    /// record beyond it. A synced log that ends below another one's high watermark proves nothing:
+    /// its disk has lost synced records.
     boolean rulesOutLoss(BestLog best, PartitionRules rules, boolean isUnclean) {
+        var logs = reports.values().stream().map(LogReport::log).toList();
+        long highWatermark = logs.stream().mapToLong(LogRange::highWatermark).max().orElse(0);
         return candidates(rules, isUnclean).stream()
-                        .anyMatch(report -> synced().contains(report.nodeId()))
-                && reports.values().stream()
-                        .map(LogReport::log)
+                        .filter(report -> synced().contains(report.nodeId()))
+                        .anyMatch(report -> report.log().endOffset() >= highWatermark)
+                && logs.stream()
                         .allMatch(log ->
                                 Math.max(log.highWatermark(), log.lostUpTo()) <= best.endOffset());
     }
 
     /// A synced replica has all committed records, unless its disk was restored from a snapshot or
-    /// ignores syncs. That one failure must not suffice to lose what an absent replica has: as many
-    /// replicas as a commit needs must have answered after a crash.
-    private boolean hasEnoughSynced(
-            List<Integer> replicas, List<Integer> elr, PartitionRules rules) {
+    /// ignores syncs. So before an absent replica is omitted, as many replicas as a commit needs
+    /// must have answered after a crash. If that is one, the election trusts its disk alone.
+    private boolean hasEnoughSynced(int minIsr, List<Integer> elr) {
         long crashes =
                 reports.values().stream()
                         .filter(report ->
@@ -178,7 +183,7 @@ final class ComparisonEdit {
                         .count();
         return synced().stream().anyMatch(reports::containsKey)
                 && ((elr.isEmpty() && reports.keySet().containsAll(lastInSync))
-                        || crashes >= rules.minIsr(replicas.size()));
+                        || crashes >= minIsr);
     }
 
     /// The leader from before the crash must have answered. An absent replica that is synced or in

@@ -98,12 +98,14 @@ public final class LeaderDecisions {
                 command.recordsLost()
                         && partition.replicas().contains(command.nodeId())
                         && partition.leader() != PartitionImage.NO_LEADER;
-        if (!inIsrOrElr && !leaderMayAddToIsr) {
+        boolean isNoLongerSynced =
+                command.recordsLost() && partition.syncedReplicas().contains(command.nodeId());
+        if (!inIsrOrElr && !leaderMayAddToIsr && !isNoLongerSynced) {
             return accepted(image, new Outcome.IsrChanged(partition));
         }
         var rules = PartitionRules.of(topic.name(), image);
         var change = new PartitionChange(topic, command.partition(), partition, rules);
-        if (command.recordsLost() && partition.syncedReplicas().contains(command.nodeId())) {
+        if (isNoLongerSynced) {
             change.withoutUnclean(command.nodeId());
         }
         var changed =

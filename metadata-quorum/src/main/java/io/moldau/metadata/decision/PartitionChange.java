@@ -439,7 +439,7 @@ public final class PartitionChange {
         if (elr.isEmpty() && edit.lastInSync().isEmpty()) {
             edit.lastInSync().addAll(last);
         }
-        var best = edit.bestLog(replicas, elr, last, rules, isUnclean);
+        var best = edit.bestLog(replicas, effectiveMinIsr(), elr, last, rules, isUnclean);
         var owner =
                 LeaderChoice.leader(
                         replicas,
@@ -491,7 +491,7 @@ public final class PartitionChange {
         while (isr.size() > effectiveMinIsr()) {
             int worst = NO_LEADER;
             for (int id : isr) {
-                if (health.isExcludedFromIsr(id, newLeader)
+                if (health.isExcludedFromIsr(id, newLeader, isr.size() - 1)
                         && health.severity(id) > health.severity(worst)) {
                     worst = id;
                 }

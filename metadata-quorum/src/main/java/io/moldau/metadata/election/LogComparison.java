@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param reports the answers in the current leader epoch, sorted by node ID
 /// @param isRequested whether an operator has requested an unclean election
 /// @param retainedLeadership the [#formerLeadership()] of reports that have ended. After a second
-///   crash, no disk has it any more
+///   crash, the nodes may no longer have it
 @NullMarked
 public record LogComparison(
         List<Integer> lastInSync,

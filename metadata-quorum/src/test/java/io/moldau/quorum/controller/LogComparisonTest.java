@@ -234,6 +234,39 @@ class LogComparisonTest extends ControllerFixture {
         assertThat(warns()).isEqualTo(expected);
     }
 
+    /// The disk of node 1 was rolled back, so records beyond those of node 2 may be lost too.
+    @Test
+    void aSyncedLogThatEndsBelowAnotherHighWatermarkRulesOutNoLoss() {
+        create();
+        restart(3, 2);
+        restartSynced(1);
+        var epochs = List.of(new LogRange.Epoch(0, 0));
+        apply(Images.report(1, "t", new LogRange(0, 5, 5, epochs), BEFORE_CUT, image));
+        apply(Images.report(2, "t", new LogRange(0, 20, 20, epochs), BEFORE_CUT, image));
+
+        apply(Images.report(3, "t", new LogRange(0, 0, 0, List.of()), BEFORE_CUT, image));
+
+        assertThat(warns()).isTrue();
+    }
+
+    @Test
+    void aSyncedReplicaThatReportsALossWithoutALeaderIsNoLongerSynced() {
+        create();
+        restartSynced(1, 2, 3);
+
+        apply(
+                new MetadataCommand.LeaveIsr(
+                        1,
+                        Images.epoch(1, image),
+                        Images.id(99),
+                        0,
+                        partition().leaderEpoch(),
+                        true,
+                        false));
+
+        assertThat(partition().syncedReplicas()).containsExactly(2, 3);
+    }
+
     @ParameterizedTest
     @CsvSource({"20, false", "21, true"})
     void syncedReplicasWarnIfAGroupHasCommittedBeyondTheBestLog(long offset, boolean expected) {

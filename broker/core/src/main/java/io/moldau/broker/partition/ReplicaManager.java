@@ -203,6 +203,10 @@ public final class ReplicaManager {
                             applyTopic(change.after(), after);
                         }
                     });
+            after.trash()
+                    .topics()
+                    .forEachDifference(
+                            before.trash().topics(), (id, _, _) -> forgetIfGone(id, after));
             updateTiers(before.tieredLogs(), after);
             updateLeaders(before, after);
         }
@@ -404,8 +408,14 @@ public final class ReplicaManager {
             removePartition(new TopicPartition(topic.name(), i), removal);
         }
         traffic.remove(topic.name());
-        if (syncedTopics != null && after.trash().get(topic.id()) == null) {
-            syncedTopics.onDeleted(topic.id());
+        forgetIfGone(topic.id(), after);
+    }
+
+    private void forgetIfGone(Uuid topicId, ClusterImage after) {
+        if (syncedTopics != null
+                && after.topic(topicId) == null
+                && !after.trash().contains(topicId)) {
+            syncedTopics.onDeleted(topicId);
         }
     }
 

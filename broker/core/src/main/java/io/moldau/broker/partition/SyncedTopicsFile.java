@@ -10,8 +10,11 @@ import org.jspecify.annotations.NullMarked;
 /// Stores the [SyncedTopics] of this node in its [RestartFiles]. Without the file, no topic is
 /// synced, which also describes the directories of a release that does not know it.
 ///
+/// The file holds only for the same number of log directories. A directory that was removed takes
+/// its logs and all evidence of them with it, whereas one that was replaced is found to be empty.
+///
 /// ```
-/// all-except                or "only"
+/// all-except 2              or "only"; the number of log directories
 /// 5Qm7w0aXQ1m3cyGqT5a2Gw    topic id
 /// ```
 @NullMarked
@@ -23,12 +26,12 @@ public final class SyncedTopicsFile {
     private SyncedTopicsFile() {}
 
     /// @throws UncheckedIOException if the file cannot be read
-    public static SyncedTopics read(RestartFiles files) {
+    public static SyncedTopics read(RestartFiles files, int logDirectories) {
         var lines = files.read(NAME);
-        return lines.isEmpty()
+        return lines.isEmpty() || !lines.getFirst().endsWith(" " + logDirectories)
                 ? SyncedTopics.NONE
                 : new SyncedTopics(
-                        lines.getFirst().equals(ALL_EXCEPT),
+                        lines.getFirst().startsWith(ALL_EXCEPT),
                         lines.stream()
                                 .skip(1)
                                 .map(Uuid::fromString)
@@ -36,10 +39,10 @@ public final class SyncedTopicsFile {
     }
 
     /// See [RestartFiles#write].
-    public static boolean write(RestartFiles files, SyncedTopics topics) {
+    public static boolean write(RestartFiles files, int logDirectories, SyncedTopics topics) {
         var lines = new ArrayList<String>();
         if (!topics.equals(SyncedTopics.NONE)) {
-            lines.add(topics.byDefault() ? ALL_EXCEPT : ONLY);
+            lines.add((topics.byDefault() ? ALL_EXCEPT : ONLY) + " " + logDirectories);
             topics.exceptions().stream().sorted().forEach(id -> lines.add(id.toString()));
         }
         return files.write(NAME, lines);

@@ -124,9 +124,12 @@ public final class SyncedTopicsTracker {
         return wanted.with(LogConfig.WRITE_CACHING, "false");
     }
 
-    /// Forgets a topic that was deleted and is not in the trash.
+    /// Forgets a topic that is neither in the image nor in its trash.
     synchronized void onDeleted(Uuid topicId) {
         topics.remove(topicId);
+        if (stored.exceptions().contains(topicId)) {
+            requestUpdate();
+        }
     }
 
     /// Must be called when the feature level or the node's default may have changed.
@@ -198,9 +201,10 @@ public final class SyncedTopicsTracker {
     }
 
     private void write(SyncedTopics next) {
+        int logDirectories = replicas.logManager().directories().size();
         files.writer()
                 .execute(() -> {
-                    if (SyncedTopicsFile.write(files, next)) {
+                    if (SyncedTopicsFile.write(files, logDirectories, next)) {
                         onWritten(next);
                     } else {
                         schedule(RETRY_MS, () -> write(next));

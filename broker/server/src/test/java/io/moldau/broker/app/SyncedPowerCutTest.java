@@ -11,6 +11,7 @@ import io.moldau.broker.partition.SyncedTopicsFile;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.Disk;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.SyncedTopics;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,13 +37,20 @@ class SyncedPowerCutTest {
 
     @TempDir Path root;
     private InProcessNodes nodes;
+    private boolean hasSecondDirectory;
 
     private Path logs(int id) {
         return root.resolve("logs" + id);
     }
 
+    private List<Path> logDirs(int id) {
+        return hasSecondDirectory
+                ? List.of(logs(id), root.resolve("second" + id))
+                : List.of(logs(id));
+    }
+
     private void startCluster(Map<String, String> settings) {
-        nodes = TestNodes.threeWithLogDirs(root, settings, id -> List.of(logs(id)));
+        nodes = TestNodes.threeWithLogDirs(root, settings, this::logDirs);
         await().atMost(TIMEOUT).until(() -> nodes.areReady(3));
     }
 
@@ -56,10 +64,14 @@ class SyncedPowerCutTest {
         produce(nodes.node(1), topic.name(), 0, "acknowledged");
     }
 
+    private SyncedTopics syncedTopics(int id) {
+        var files =
+                new RestartFiles(Disk.system(), nodes.node(id).config().quorumDir(), Runnable::run);
+        return SyncedTopicsFile.read(files, logDirs(id).size());
+    }
+
     private boolean isSynced(int id, String topic) {
-        var node = nodes.node(id);
-        var files = new RestartFiles(Disk.system(), node.config().quorumDir(), Runnable::run);
-        return SyncedTopicsFile.read(files).contains(nodes.node(1).image().topic(topic).id());
+        return syncedTopics(id).contains(nodes.node(1).image().topic(topic).id());
     }
 
     private void awaitSynced(String topic, boolean expected) {
@@ -162,6 +174,37 @@ class SyncedPowerCutTest {
         startTwoNodes();
 
         assertServedWithoutWarning("flushed", "switched");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void nodesThatStartWithoutOneOfTheirDirectoriesAreNotSynced() throws Exception {
+        hasSecondDirectory = true;
+        startCluster(Map.of("unclean.recovery.timeout.ms", "0"));
+        create(new NewTopic("orders", LED_BY_EACH_NODE));
+        awaitSynced("orders", true);
+        cutPower();
+        hasSecondDirectory = false;
+
+        startTwoNodes();
+
+        await().atMost(TIMEOUT).until(() -> partitions("orders").getFirst().isComparingLogs());
+        assertThat(partitions("orders")).allMatch(each -> each.syncedReplicas().isEmpty());
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aTopicThatLeavesTheTrashIsNoLongerListed() throws Exception {
+        startCluster(Map.of("topic.trash.retention.ms", "100"));
+        create(new NewTopic("cached", LED_BY_EACH_NODE).configs(Map.of("write.caching", "true")));
+        await().atMost(TIMEOUT).until(() -> syncedTopics(1).exceptions().size() == 1);
+
+        try (var admin = nodes.clients().admin()) {
+            admin.deleteTopics(List.of("cached")).all().get();
+        }
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(syncedTopics(1).exceptions()).isEmpty());
     }
 
     @Test

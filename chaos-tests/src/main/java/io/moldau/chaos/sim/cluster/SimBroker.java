@@ -146,7 +146,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
                 .appendScheduler()
                 .setResources(new MemoryAccount(CompressedBatches.MEMORY_BYTES), 2);
         var restartFiles = node.disk().restartFiles(this::runOnDisk);
-        syncedAtStart = SyncedTopicsFile.read(restartFiles);
+        syncedAtStart = SyncedTopicsFile.read(restartFiles, 1);
         syncedTopics = replicaManager.trackSyncedTopics(restartFiles, syncedAtStart);
         replicaManager.start(image);
         formerLeaderships =
@@ -552,7 +552,7 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             directory.checkpointHighWatermarks();
             replicaManager.logManager().deletePurgedLogs(dataDir);
             directory.sweep();
-            directory.journal().maintain();
+            directory.maintainJournal();
         } else if (random.chance(0.05) && context.scenario().maintainsLogsOften()) {
             maintainLogs();
         }

@@ -121,7 +121,7 @@ public final class NodeDisk {
 
     /// Returns true if the node would register all topics as synced after a power failure.
     public boolean hasListedAllAsSynced() {
-        return SyncedTopicsFile.read(new RestartFiles(disk, METADATA, Runnable::run))
+        return SyncedTopicsFile.read(new RestartFiles(disk, METADATA, Runnable::run), 1)
                 .equals(new SyncedTopics(true, Set.of()));
     }
 

@@ -21,6 +21,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,9 +48,11 @@ public final class TransactionAppender {
     /// The log end offset at which the metadata last had no transaction in this partition.
     private long stableEndOffset = -1;
 
-    /// The leader epoch in which the log was searched for lost markers. A log loses records only
-    /// between two epochs.
+    /// The leader epoch and the log that were searched for lost markers. A log loses records only
+    /// between two epochs, or when it is opened again after a failure.
     private int restoredLeaderEpoch = -1;
+
+    private @Nullable PartitionLog restoredLog;
 
     /// @param image supplies an image that is at least as new as any response that this node has
     ///   sent
@@ -224,11 +227,11 @@ public final class TransactionAppender {
     /// Must precede each batch and marker. If a producer keeps its epoch, they would otherwise add
     /// the records whose marker is lost to its next transaction.
     private void restoreLostMarkers() {
-        if (restoredLeaderEpoch == replica.leaderEpoch()) {
+        var log = replica.logHandle().log();
+        if (restoredLeaderEpoch == replica.leaderEpoch() && log.equals(restoredLog)) {
             return;
         }
         var current = image.get();
-        var log = replica.logHandle().log();
         // Loads the producer state.
         if (log.transactions().firstOpenOffset() < log.logEndOffset()) {
             pendingCut.run();
@@ -236,6 +239,7 @@ public final class TransactionAppender {
         }
         if (hasThisLeadership(current)) {
             restoredLeaderEpoch = replica.leaderEpoch();
+            restoredLog = log;
         }
     }
 

@@ -57,8 +57,7 @@ final class MissingLogs {
     }
 
     private static boolean isCandidate(PartitionImage partition, int nodeId) {
-        return partition.replicas().size() > 1
-                && (partition.isr().contains(nodeId) || partition.elr().contains(nodeId));
+        return partition.replicas().size() > 1 && partition.hasCommittedRecordsOn(nodeId);
     }
 
     static boolean mayExist(LogName log, List<DataDir> directories) {

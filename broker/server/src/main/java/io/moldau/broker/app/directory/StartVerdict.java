@@ -54,7 +54,7 @@ public final class StartVerdict {
             RestartFiles restartFiles,
             boolean hasRun) {
         this.restartFiles = restartFiles;
-        syncedTopics = SyncedTopicsFile.read(restartFiles);
+        syncedTopics = SyncedTopicsFile.read(restartFiles, directories.size());
         this.config = config;
         this.directories = directories;
         this.hasRun = hasRun;
@@ -65,6 +65,7 @@ public final class StartVerdict {
             boolean wasClosed = logs != null && logs.cleanShutdown();
             if (logs != null && !logs.journal().wasIntact()) {
                 distrustSyncs();
+                logs.journal().onLossHandled();
             }
             if (dir.isOutdated()) {
                 distrustSyncs();
@@ -82,7 +83,7 @@ public final class StartVerdict {
     private void distrustSyncs() {
         if (!syncedTopics.equals(SyncedTopics.NONE)) {
             syncedTopics = SyncedTopics.NONE;
-            if (!SyncedTopicsFile.write(restartFiles, syncedTopics)) {
+            if (!SyncedTopicsFile.write(restartFiles, directories.size(), syncedTopics)) {
                 throw StartupException.dataDirectory(
                         "the metadata directory %s cannot be written: check its disk"
                                 .formatted(config.metadataDir()));
