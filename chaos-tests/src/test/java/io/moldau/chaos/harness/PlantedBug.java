@@ -45,9 +45,9 @@ record PlantedBug(
                     new PlantedBug(
                             "acknowledges before replication",
                             PARTITION + "append/LeaderAppender.java",
-                            "if (endOffset <= (acksAll ? replica.highWatermark() :"
-                                    + " logHandle.ackableEndOffset())) {",
-                            "if (endOffset <= logHandle.ackableEndOffset()) {",
+                            "if (acksAll ? endOffset <= replica.highWatermark() :"
+                                    + " !logHandle.awaitsFlush(endOffset)) {",
+                            "if (!logHandle.awaitsFlush(endOffset)) {",
                             List.of("isolate"),
                             List.of("lost-write"),
                             List.of()),
