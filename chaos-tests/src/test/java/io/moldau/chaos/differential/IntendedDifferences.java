@@ -269,6 +269,13 @@ final class IntendedDifferences {
                                     ".*synonyms\\[(log\\.(preallocate|local\\.retention\\.\\w+|remote\\.copy\\.lag\\.\\w+))/5\\]",
                                     SOMETHING,
                                     NOTHING),
+                    safer(
+                                    "Topics have the setting `write.caching`. Unless it is true, a record is acknowledged with `acks=all`, and becomes visible, only when it is on disk.")
+                            .rule(
+                                    "CreateTopics|DescribeConfigs",
+                                    ".*\\.configs\\[write\\.caching\\]",
+                                    NOTHING,
+                                    SOMETHING),
                     byDesign(
                                     "The APIs of Kafka's share coordinator and UnregisterController are not advertised.")
                             .rule("ApiVersions", "api_keys\\[(8[3-7]|94)\\]", SOMETHING, NOTHING),

@@ -475,12 +475,10 @@ final class SequenceSession implements AutoCloseable {
             state.onResponse(
                     "", request, cluster.sendAndReceive(ApiKeys.METADATA, ownTopics(), (short) 12));
         }
-        if (cluster.ports().size() > 1) {
-            state.takeAppended()
-                    .forEach((partition, end) ->
-                            cluster.awaitReplicas(
-                                    names.onWire(partition.topic()), partition.index(), end));
-        }
+        state.takeAppended()
+                .forEach((partition, end) ->
+                        cluster.awaitReplicas(
+                                names.onWire(partition.topic()), partition.index(), end));
     }
 
     /// Kafka creates topics after its response. Returns the partition counts of the sequence's
