@@ -31,6 +31,10 @@ final class PowerCutCluster implements AutoCloseable {
         processes.start();
     }
 
+    LoopDisk disk(int id) {
+        return disks.get(id - 1);
+    }
+
     String bootstrap() {
         return processes.bootstrap();
     }

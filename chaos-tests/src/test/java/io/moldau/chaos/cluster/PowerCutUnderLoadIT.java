@@ -101,6 +101,22 @@ class PowerCutUnderLoadIT {
     }
 
     @Test
+    void theJournalIsReplayedIntoTheReserveOfAFullDisk() throws IOException {
+        start("power-cut-full", List.of(XFS), "disk.reserve.bytes=" + (64 << 20));
+        producers.pad(_ -> 4_000);
+        long cutAt = producers.acknowledgedCount() + BURST_RECORDS;
+        producers.burst(BURST_RECORDS);
+        await().atMost(TIMEOUT).until(() -> producers.acknowledgedCount() >= cutAt);
+        stopClients();
+        cluster.cutPower(allNodes);
+        cluster.disk(1).fillUntil(512 << 10);
+
+        cluster.restart(allNodes);
+
+        assertThat(anomalies(stopClientsAndReadBack())).isEmpty();
+    }
+
+    @Test
     void withWriteCachingACutOfAllThreeNodesLosesRecords() throws IOException {
         start("power-cut-cached-all", THREE_NODES, CACHING);
 

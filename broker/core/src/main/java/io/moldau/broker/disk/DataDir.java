@@ -194,6 +194,11 @@ public final class DataDir implements AutoCloseable {
         return progress;
     }
 
+    /// Deletes the reserve file of a directory that is not open yet.
+    public static void releaseReserve(Disk disk, Path root) {
+        new DiskReserveFile(disk, root, 0).release();
+    }
+
     public SyncTimes syncTimes() {
         return syncTimes;
     }

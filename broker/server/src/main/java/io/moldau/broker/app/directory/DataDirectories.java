@@ -14,6 +14,7 @@ import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.Disk;
+import io.moldau.env.DiskErrorType;
 import io.moldau.env.DurableFiles;
 import io.moldau.env.PinnedDisk;
 import io.moldau.log.directory.DirectoryInUseException;
@@ -181,8 +182,7 @@ public final class DataDirectories implements AutoCloseable {
         }
         try {
             var disk = pin(path);
-            int filesMax = Math.max(1, openFilesMax / config.logDirs().size());
-            var logs = LogDirectory.open(path, disk, clock, filesMax);
+            var logs = openLogs(path, disk);
             var problem = probe(disk, path);
             if (problem.isPresent()) {
                 logs.abandon();
@@ -196,12 +196,27 @@ public final class DataDirectories implements AutoCloseable {
                             .formatted(path),
                     e);
         } catch (UncheckedIOException e) {
-            errors.add(
-                    StartupException.dataDirectory(
-                            "%s: repair the disk, or choose another directory with --data"
-                                    .formatted(e.getMessage()),
-                            e));
+            var remedy =
+                    DiskErrorType.of(e) == DiskErrorType.FULL
+                            ? "free up to 512 MiB on that disk, but keep the files *.journal, which can have the only copy of records"
+                            : "repair the disk, or choose another directory with --data";
+            errors.add(StartupException.dataDirectory(e.getMessage() + ": " + remedy, e));
             return DataDir.unusable(path, e.getMessage());
+        }
+    }
+
+    /// After a power failure, the replay of the journal needs space for the records that the
+    /// segments have lost.
+    private LogDirectory openLogs(Path path, Disk disk) {
+        int filesMax = Math.max(1, openFilesMax / config.logDirs().size());
+        try {
+            return LogDirectory.open(path, disk, clock, filesMax);
+        } catch (UncheckedIOException e) {
+            if (DiskErrorType.of(e) != DiskErrorType.FULL) {
+                throw e;
+            }
+            DataDir.releaseReserve(disk, path);
+            return LogDirectory.open(path, disk, clock, filesMax);
         }
     }
 
