@@ -10,6 +10,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record SyncedTopics(boolean byDefault, Set<Uuid> exceptions) {
     public static final SyncedTopics NONE = new SyncedTopics(false, Set.of());
+    public static final SyncedTopics ALL = new SyncedTopics(true, Set.of());
 
     /// Keeps a registration within one entry of the metadata log.
     public static final int EXCEPTIONS_MAX = 10_000;

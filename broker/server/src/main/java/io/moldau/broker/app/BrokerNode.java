@@ -73,6 +73,7 @@ public final class BrokerNode implements AutoCloseable {
     private BrokerConfig config;
     private ClusterMembership membership;
     private MetadataQuorum quorum;
+    private ConfigService dynamicSettings;
     private final MemoryBudget memory = ProcessMemory.budget();
     private StorageSubsystem storage;
     private ClusterServices clusterServices;
@@ -164,6 +165,7 @@ public final class BrokerNode implements AutoCloseable {
                         directories,
                         options.restore() != null || continuesRestore,
                         options.onWaiting());
+        dynamicSettings = node.settings();
         authentication.subscribe(node.settings());
 
         // The subsystems, in the order in which they are opened, connected and started.
@@ -559,6 +561,11 @@ public final class BrokerNode implements AutoCloseable {
 
     public BrokerConfig config() {
         return config;
+    }
+
+    /// Returns the settings in effect, with those of the cluster and the dynamic changes.
+    public BrokerConfig currentConfig() {
+        return dynamicSettings.current();
     }
 
     public List<Path> dataDirs() {

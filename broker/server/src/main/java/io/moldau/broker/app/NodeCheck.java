@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import static io.moldau.broker.admin.model.Finding.Check.CODECS;
 import static io.moldau.broker.admin.model.Finding.Check.DESCRIPTORS;
+import static io.moldau.broker.admin.model.Finding.Check.SYNCS;
 
 import io.moldau.broker.admin.model.Finding;
 import io.moldau.broker.admin.model.NodeFindings;
@@ -43,6 +44,12 @@ record NodeCheck(NodeContext node, InterNodePortView interNodePort, List<DataDir
             findings.add(DataLocation.check(config.metadataDir()));
         }
         findings.addAll(codecs());
+        if (config.topicDefaults().acknowledgesFromPageCache()) {
+            findings.add(
+                    SYNCS.warning(
+                            "The node acknowledges records before they are on disk, so a power failure can lose them.",
+                            "Remove log.write.caching=true. After an upgrade, run 'moldau cluster upgrade finalize'."));
+        }
         var syncMs = slowestSyncMs();
         return new NodeFindings(machine(), node.clock().wallMs(), syncMs, findings);
     }

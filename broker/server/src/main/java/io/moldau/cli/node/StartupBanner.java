@@ -129,7 +129,7 @@ record StartupBanner(BrokerConfig config, BrokerNode node) {
     }
 
     private String durability() {
-        var topics = config.topicDefaults();
+        var topics = node.currentConfig().topicDefaults();
         return DurabilitySummary.of(
                 topics.writeCaching(), topics.flushMessages(), topics.flushMs());
     }

@@ -25,6 +25,16 @@ class CheckClusterCommandTest {
     }
 
     @Test
+    void warnsOfANodeThatCachesWrites(@TempDir Path data) {
+        try (var node = TestNodes.standalone(data)) {
+            node.commands().run("configs set brokers log.write.caching=true");
+
+            assertThat(CommandResult.of("cluster check -b " + node.bootstrap()).text())
+                    .containsPattern("warning +syncs +1 +The node acknowledges records before");
+        }
+    }
+
+    @Test
     void theUpgradeStatusMeasuresTheSyncsOfAnIdleNode(@TempDir Path data) {
         try (var node = TestNodes.standalone(data)) {
             var command = "cluster upgrade status -b " + node.bootstrap();

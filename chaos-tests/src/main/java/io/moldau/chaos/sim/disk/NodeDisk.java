@@ -22,7 +22,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +121,7 @@ public final class NodeDisk {
     /// Returns true if the node would register all topics as synced after a power failure.
     public boolean hasListedAllAsSynced() {
         return SyncedTopicsFile.read(new RestartFiles(disk, METADATA, Runnable::run), 1)
-                .equals(new SyncedTopics(true, Set.of()));
+                .equals(SyncedTopics.ALL);
     }
 
     /// Leaves an empty mount point or a copy in place of the log directory, until [#endSwap] or the

@@ -71,11 +71,23 @@ public final class StartVerdict {
                 distrustSyncs();
                 add(dir.root(), "it is empty or an older copy", List.of(dir));
             } else if (!wasClosed && !isSameBoot) {
-                add(dir.root(), "the machine may have restarted after a crash", List.of(dir));
+                onRestart(dir);
             } else if (!wasClosed && logs != null && mayBeCopy(dir.root(), LogDirectory.LOCK)) {
                 distrustSyncs();
                 add(dir.root(), "it may have been copied or remounted after a crash", List.of(dir));
             }
+        }
+    }
+
+    private void onRestart(DataDir dir) {
+        if (syncedTopics.equals(SyncedTopics.ALL)) {
+            mark(List.of(dir));
+            LOGGER.atInfo()
+                    .addKeyValue("directory", dir.root())
+                    .log(
+                            "the machine may have restarted after a crash; all acknowledged records were synced");
+        } else {
+            add(dir.root(), "the machine may have restarted after a crash", List.of(dir));
         }
     }
 
@@ -122,6 +134,7 @@ public final class StartVerdict {
         if (hasUnreportedLoss) {
             if (MissingLogs.isAnyWrittenLogMissing(directories, image, nodeId)) {
                 distrustSyncs();
+                add(config.logDirs().getFirst(), "a log that had records is missing", List.of());
             }
             intactReplicas = findIntactReplicas();
         }
@@ -130,7 +143,7 @@ public final class StartVerdict {
     /// Makes this start, and each later one until the node has registered, report a loss.
     ///
     /// @param untrusted the log directories of which no replica can be trusted
-    private void add(Path directory, String reason, List<DataDir> untrusted) {
+    private void mark(List<DataDir> untrusted) {
         for (var dir : untrusted) {
             affected.add(dir.root());
             var logs = dir.logs();
@@ -140,13 +153,18 @@ public final class StartVerdict {
         }
         hasUnreportedLoss = true;
         UncleanShutdownDetector.forgetBootId(config.metadataDir());
+    }
+
+    /// Like [#mark], with a warning.
+    private void add(Path directory, String reason, List<DataDir> untrusted) {
+        mark(untrusted);
         if (hasRun) {
             LOGGER.atWarn()
                     .addKeyValue("directory", directory)
                     .addKeyValue("reason", reason)
                     .addKeyValue(
                             "remedy",
-                            "run 'moldau cluster health', which reports a possible loss of acknowledged records")
+                            "run 'moldau cluster health', which reports a possible loss in replicated partitions; compare a partition with one replica with what its producers sent")
                     .log(
                             "data directory may lack records; the affected replicas do not count as in sync");
         }
