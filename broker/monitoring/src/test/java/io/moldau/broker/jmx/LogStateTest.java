@@ -46,7 +46,7 @@ class LogStateTest {
             var batch = ReplicaManagerFixture.batch("a", "b", "c");
             partition.execute(() ->
                     partition.append(
-                            batch, new AppendOptions(true, 10_000, false), appended::complete));
+                            batch, new AppendOptions(false, 1_000, false), appended::complete));
             assertThat(appended.get(1, TimeUnit.MINUTES)).isInstanceOf(AppendResult.Appended.class);
 
             assertThat(lag(node)).isEqualTo(3);
