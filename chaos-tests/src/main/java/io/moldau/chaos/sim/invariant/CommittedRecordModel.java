@@ -298,8 +298,10 @@ final class CommittedRecordModel {
     void checkHasAllOf(ReplicaView elected, ReplicaView other, boolean wasInSync) {
         long last = Math.min(elected.logEndOffset(), other.logEndOffset()) - 1;
         // The model has only the offsets of a compacted log, so it cannot tell the records that an
-        // earlier election has removed from those that replaced them.
-        boolean mayHaveRemoved = partition == scenario.compactedLog() && last >= firstLostOffset;
+        // earlier election has removed, committed or not, from those that replaced them.
+        boolean mayHaveRemoved =
+                partition == scenario.compactedLog()
+                        && (last >= firstLostOffset || hasLaterEpoch(elected, other, last));
         if ((scenario.allowsUncleanElections() || mayHaveRemoved)
                 && !wasInSync
                 && last >= Math.max(elected.logStartOffset(), other.logStartOffset())
@@ -322,6 +324,12 @@ final class CommittedRecordModel {
                     at,
                     other.nodeId());
         }
+    }
+
+    private static boolean hasLaterEpoch(ReplicaView replica, ReplicaView other, long offset) {
+        return offset >= Math.max(replica.logStartOffset(), other.logStartOffset())
+                && replica.log().epochOf(offset).orElse(-1)
+                        > other.log().epochOf(offset).orElse(Integer.MAX_VALUE);
     }
 
     private boolean matchesCommitted(ReplicaView leader, int recordOffset) {

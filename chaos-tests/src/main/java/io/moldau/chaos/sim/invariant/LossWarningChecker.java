@@ -11,7 +11,7 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import org.jspecify.annotations.NullMarked;
 
 /// Checks that power failures and lost disks cause no warning of lost records if all topics are
-/// synced.
+/// synced. A partition with one replica does lose its records with that replica's disk.
 ///
 /// The check ends when a replica reports a loss, or when a node loses power before it has listed
 /// its synced topics for the first time.
@@ -37,7 +37,7 @@ final class LossWarningChecker {
             for (var partition : topic.partitions()) {
                 var loss = partition.possibleLoss();
                 require(
-                        loss == null || loss.isRuledOut(),
+                        loss == null || loss.isRuledOut() || partition.originalReplicaCount() == 1,
                         "the synced topic %s warns of lost records: %s",
                         topic.name(),
                         partition);
