@@ -184,12 +184,13 @@ class SyncedPowerCutTest {
         create(new NewTopic("orders", LED_BY_EACH_NODE));
         awaitSynced("orders", true);
         cutPower();
+        assertThat(root.resolve("second1/orders-1")).isDirectory();
         hasSecondDirectory = false;
 
         startTwoNodes();
 
-        await().atMost(TIMEOUT).until(() -> partitions("orders").getFirst().isComparingLogs());
-        assertThat(partitions("orders")).allMatch(each -> each.syncedReplicas().isEmpty());
+        await().atMost(TIMEOUT).until(() -> partitions("orders").get(1).isComparingLogs());
+        assertThat(partitions("orders").get(1).syncedReplicas()).isEmpty();
     }
 
     @Test
