@@ -119,6 +119,13 @@ record FetchResponseChecker(SimCluster cluster) {
         while (at + BatchLayout.PREFIX_BYTES <= records.limit()
                 && at + BatchLayout.sizeBytes(records, at) <= records.limit()) {
             long base = BatchLayout.baseOffset(records, at);
+            if (base <= next
+                    && cluster.scenario().has(SimFault.BIT_ROT)
+                    && SimBatches.isSubstitute(records, at)) {
+                next = Math.max(next, BatchLayout.lastOffset(records, at) + 1);
+                at += BatchLayout.HEADER_BYTES;
+                continue;
+            }
             if (!SimBatches.isValid(records, at)) {
                 return onCorruptBatch(partitionData.partitionIndex(), next);
             }

@@ -89,6 +89,15 @@ public final class SimBatches {
                 && BatchLayout.crc(buffer, at) == BatchLayout.computeCrc(buffer, at, (int) size);
     }
 
+    /// Returns true for the empty batch that a leader sends instead of corrupt records of which no
+    /// other replica has a copy.
+    public static boolean isSubstitute(ByteBuffer buffer, int at) {
+        return at + BatchLayout.HEADER_BYTES <= buffer.limit()
+                && BatchLayout.sizeBytes(buffer, at) == BatchLayout.HEADER_BYTES
+                && BatchLayout.crc(buffer, at)
+                        == BatchLayout.computeCrc(buffer, at, BatchLayout.HEADER_BYTES);
+    }
+
     public static int count(ByteBuffer buffer, int at) {
         return buffer.getInt(at + 57);
     }

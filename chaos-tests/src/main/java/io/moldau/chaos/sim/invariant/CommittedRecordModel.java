@@ -233,6 +233,14 @@ final class CommittedRecordModel {
                 && epochs[(int) recordOffset] == replica.epoch(recordOffset);
     }
 
+    /// Returns true if the record was already corrupt when it was committed, and no producer has
+    /// received its acknowledgement.
+    boolean wasCorruptBeforeItsCommit(long recordOffset) {
+        return recordOffset < committedEnd
+                && committed[(int) recordOffset] == LogContentCache.UNREADABLE
+                && !acknowledged.containsValue(recordOffset);
+    }
+
     /// Called when a client or retention requests the deletion of the records below `offset`.
     void onDeletion(long offset) {
         requestedDeletionEnd = Math.max(requestedDeletionEnd, offset);

@@ -107,6 +107,15 @@ final class LogContentCache {
         }
     }
 
+    /// See [SimBatches#isSubstitute].
+    static boolean hasSubstitute(PartitionLog log, long offset) {
+        try {
+            return SimBatches.isSubstitute(bytesOf(log, offset), 0);
+        } catch (CorruptLogException _) {
+            return false;
+        }
+    }
+
     private static ByteBuffer bytesOf(PartitionLog log, long offset) {
         var batches = log.readWhole(offset, READ_BYTES);
         if (batches == null) {

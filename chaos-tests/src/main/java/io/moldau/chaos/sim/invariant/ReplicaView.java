@@ -8,6 +8,7 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.ClusterImage;
 import java.util.Locale;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -180,7 +181,9 @@ public final class ReplicaView {
 
     /// Reads the log again and describes the first record that differs from what was written, or
     /// returns null if all match.
-    @Nullable String diskMismatch() {
+    ///
+    /// @param mayBeReplaced the offsets at which the log may have an empty batch instead
+    @Nullable String diskMismatch(LongPredicate mayBeReplaced) {
         if (isCompacted) {
             return null;
         }
@@ -188,6 +191,9 @@ public final class ReplicaView {
         onDisk.reset(logStartOffset());
         onDisk.catchUp(log);
         for (long offset = logStartOffset(); offset < logEndOffset(); offset++) {
+            if (mayBeReplaced.test(offset) && LogContentCache.hasSubstitute(log, offset)) {
+                continue;
+            }
             if (onDisk.record(offset) == LogContentCache.UNREADABLE
                     || onDisk.record(offset) != record(offset)
                     || onDisk.epoch(offset) != epoch(offset)) {

@@ -559,7 +559,7 @@ public final class ReplicationChecker implements ReplicaView.Listener {
 
     /// Checks that the log on disk contains the records that were written to it.
     public void checkDisk(ReplicaView replica) {
-        var mismatch = replica.diskMismatch();
+        var mismatch = replica.diskMismatch(model(replica)::wasCorruptBeforeItsCommit);
         require(
                 mismatch == null,
                 "node %s, partition %s: the log on disk differs: %s",
