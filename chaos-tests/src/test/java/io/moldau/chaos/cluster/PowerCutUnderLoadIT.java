@@ -109,7 +109,7 @@ class PowerCutUnderLoadIT {
         await().atMost(TIMEOUT).until(() -> producers.acknowledgedCount() >= cutAt);
         stopClients();
         cluster.cutPower(allNodes);
-        cluster.disk(1).fillUntil(512 << 10);
+        cluster.disk(1).fillUntil(4 << 20);
 
         cluster.restart(allNodes);
 
