@@ -1,11 +1,16 @@
 package io.moldau.chaos.cluster;
 
+import static org.awaitility.Awaitility.await;
+
 import io.moldau.chaos.cluster.LoopDisk.FileSystem;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.chaos.run.ParallelTasks;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,6 +38,17 @@ final class PowerCutCluster implements AutoCloseable {
 
     LoopDisk disk(int id) {
         return disks.get(id - 1);
+    }
+
+    /// Writes the node's reserve file to its disk, as the kernel does within half a minute.
+    void syncReserve(int id, long sizeBytes) throws IOException {
+        var file = processes.node(id).data().resolve(".reserve");
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> Files.size(file) == sizeBytes);
+        try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
     }
 
     String bootstrap() {

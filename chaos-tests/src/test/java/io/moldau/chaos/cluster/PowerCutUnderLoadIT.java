@@ -102,7 +102,9 @@ class PowerCutUnderLoadIT {
 
     @Test
     void theJournalIsReplayedIntoTheReserveOfAFullDisk() throws IOException {
-        start("power-cut-full", List.of(XFS), "disk.reserve.bytes=" + (64 << 20));
+        int reserveBytes = 64 << 20;
+        start("power-cut-full", List.of(XFS), "disk.reserve.bytes=" + reserveBytes);
+        cluster.syncReserve(1, reserveBytes);
         producers.pad(_ -> 4_000);
         long cutAt = producers.acknowledgedCount() + BURST_RECORDS;
         producers.burst(BURST_RECORDS);
