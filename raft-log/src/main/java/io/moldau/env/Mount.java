@@ -49,7 +49,8 @@ public record Mount(
                 fields.get(fields.indexOf("-") + 1));
     }
 
-    private static String unescape(String field) {
+    /// Replaces the octal escapes, such as `\040` for a space, which fstab(5) has too.
+    public static String unescape(String field) {
         return ESCAPE.matcher(field)
                 .replaceAll(code ->
                         Matcher.quoteReplacement(

@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.broker.app.check.MissingMounts;
 import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.kafkaimport.ImportException;
 import io.moldau.broker.kafkaimport.ImportPlan;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -104,6 +106,12 @@ public final class KafkaImportCommand extends FormattedCommand {
             throw CliException.usage(
                     "--from and --data must name directories, separated by commas.");
         }
+        Stream.concat(data.stream(), Stream.ofNullable(metadataDir))
+                .flatMap(directory -> MissingMounts.SYSTEM.find(directory).stream())
+                .findFirst()
+                .ifPresent(problem -> {
+                    throw rejected(problem);
+                });
         try (var node = KafkaNode.open(from);
                 var targets =
                         ImportTargets.of(

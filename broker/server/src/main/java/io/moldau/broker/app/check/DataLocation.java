@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class DataLocation {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataLocation.class);
     private static final Pattern ANONYMOUS_VOLUME = Pattern.compile("/volumes/[0-9a-f]{64}/_data");
-    private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs", "devtmpfs", "rootfs");
-    private static final Set<String> LAYERED = Set.of("overlay", "aufs", "fuse.fuse-overlayfs");
+    static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs", "devtmpfs", "rootfs");
+    static final Set<String> LAYERED = Set.of("overlay", "aufs", "fuse.fuse-overlayfs");
     private static final Pattern NOT_LOCAL =
             Pattern.compile("nfs4?|cifs|smb3|smbfs|9p|virtiofs|fakeowner|fuse.*|v?fat|exfat|msdos");
     private static final String USE_A_VOLUME =
@@ -113,7 +113,7 @@ public final class DataLocation {
                     "in memory (%s)".formatted(mount.type()),
                     "the machine or the container stops");
         }
-        if (LAYERED.contains(mount.type()) || mount.source().contains("/btrfs/subvolumes/")) {
+        if (isOfContainer(mount)) {
             return lost(
                     directory, "in the container's own file system", "the container is replaced");
         }
@@ -138,6 +138,10 @@ public final class DataLocation {
                     "Use a local disk or a block volume with ext4 or XFS.");
         }
         return new Assessment(Risk.NONE, "%s is on %s.".formatted(directory, mount.type()), "");
+    }
+
+    static boolean isOfContainer(Mount mount) {
+        return LAYERED.contains(mount.type()) || mount.source().contains("/btrfs/subvolumes/");
     }
 
     /// A volume that is mounted below a temporary directory, such as `/tmp/kafka-logs`, is not one.

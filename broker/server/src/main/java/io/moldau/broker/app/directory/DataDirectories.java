@@ -163,6 +163,11 @@ public final class DataDirectories implements AutoCloseable {
                     path,
                     "it did not respond when the node started; repair its disk and restart the node");
         }
+        var missingMount = inspection.missingMount(path);
+        if (missingMount.isPresent()) {
+            errors.add(StartupException.dataDirectory(missingMount.get()));
+            return DataDir.unusable(path, missingMount.get() + ", and restart the node");
+        }
         try {
             DurableFiles.createDirectories(path);
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.app.directory;
 
+import io.moldau.broker.app.check.MissingMounts;
 import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
@@ -42,6 +43,7 @@ public final class DataInspection {
     private final Map<Path, MetaProperties> used = new LinkedHashMap<>();
 
     private final Map<Path, DirectoryGeneration> generations = new LinkedHashMap<>();
+    private final Map<Path, String> unmounted = new HashMap<>();
     private Optional<QuorumIdentity> metadata = Optional.empty();
     private Optional<DirectoryGeneration> generation = Optional.empty();
     private Optional<PendingImport> pendingImport = Optional.empty();
@@ -60,12 +62,17 @@ public final class DataInspection {
 
     /// @param hung the log directories that do not respond, and are not accessed
     public static DataInspection of(BrokerConfig config, Set<Path> hung) {
+        return of(config, hung, MissingMounts.SYSTEM);
+    }
+
+    static DataInspection of(BrokerConfig config, Set<Path> hung, MissingMounts mounts) {
         if (!hung.contains(config.metadataDir())) {
             FileOwners.check(config.metadataDir());
         }
         var inspection = new DataInspection(config, hung);
         inspection.rejectKafka();
         inspection.read();
+        inspection.findUnmounted(mounts);
         inspection.findImport();
         inspection.checkOwners();
         inspection.checkMetadataIsPresent();
@@ -101,6 +108,11 @@ public final class DataInspection {
         return hung.contains(logDir);
     }
 
+    /// Returns the cause and the remedy if the file system of a log directory is not mounted.
+    Optional<String> missingMount(Path logDir) {
+        return Optional.ofNullable(unmounted.get(logDir));
+    }
+
     RecoveryMarker recovery() {
         return recovery;
     }
@@ -128,6 +140,25 @@ public final class DataInspection {
         directories.add(config.metadataDir());
         directories.removeAll(hung);
         return directories;
+    }
+
+    /// A node that has its metadata and another log directory starts without such a directory.
+    private void findUnmounted(MissingMounts mounts) {
+        for (var directory : directories()) {
+            if (Files.exists(directory.resolve(MetaProperties.FILE))
+                    || (directory.equals(config.metadataDir())
+                            && (metadata.isPresent() || isRejoining()))) {
+                continue;
+            }
+            var problem = mounts.find(directory).orElse(null);
+            if (problem == null) {
+                continue;
+            }
+            if (used.isEmpty() || directory.equals(config.metadataDir())) {
+                throw StartupException.dataDirectory(problem);
+            }
+            unmounted.put(directory, problem);
+        }
     }
 
     private void findImport() {
