@@ -20,11 +20,19 @@ public record SettingSources(
         return new SettingSources(settings, Map.of(), Map.of());
     }
 
-    /// Returns true if a variable or the package names a data directory.
-    public static boolean namesDataDirectory(Map<String, String> environment) {
-        var names = Pattern.compile("(KAFKA|KAFKA_CFG|MOLDAU)_LOG_DIRS?|" + PackageDefaults.DATA);
-        return environment.entrySet().stream()
+    /// Returns true if a setting, a variable or the package names a data directory.
+    public boolean namesDataDirectory() {
+        return hasValue(file, "log\\.dirs?")
+                || hasValue(overrides, "log\\.dirs?")
+                || hasValue(
+                        environment, "(KAFKA|KAFKA_CFG|MOLDAU)_LOG_DIRS?|" + PackageDefaults.DATA);
+    }
+
+    private static boolean hasValue(Map<String, String> values, String namePattern) {
+        var names = Pattern.compile(namePattern);
+        return values.entrySet().stream()
                 .anyMatch(entry ->
-                        names.matcher(entry.getKey()).matches() && !entry.getValue().isBlank());
+                        names.matcher(entry.getKey().strip()).matches()
+                                && !entry.getValue().isBlank());
     }
 }

@@ -53,14 +53,15 @@ public final class PendingImport {
     /// Returns the import that the node's directories hold; empty if there is none. Writes nothing.
     ///
     /// @param directoryIds the IDs in the `meta.properties` of the directories that have one
-    /// @throws ImportException if the import is incomplete or outdated, or not all of its
-    ///   directories are given
+    /// @throws ImportException if the import is incomplete, not all of its directories are given,
+    ///   or Kafka has run since, even if the node has run too
     public static Optional<PendingImport> find(
             Collection<Path> directories, Path metadataDir, Map<Path, Uuid> directoryIds) {
         var file = fileIn(metadataDir);
         var marked = directories.stream().filter(PendingImport::isMarked).toList();
         if (!Files.exists(file)) {
             if (marked.isEmpty()) {
+                checkCompleted(metadataDir);
                 return Optional.empty();
             }
             throw new ImportException(
@@ -85,23 +86,24 @@ public final class PendingImport {
         return Optional.of(new PendingImport(file, directories, header));
     }
 
-    /// Returns a warning if Kafka has run since a completed import, as it has after a rehearsal.
-    /// That is no error, because the node may have accepted writes of its own.
-    public static Optional<String> outdatedWarning(Path metadataDir) {
+    /// Rejects a completed import if Kafka has run since, as it has after a rehearsal. The node may
+    /// have accepted writes of its own, so only the operator knows which data is current.
+    private static void checkCompleted(Path metadataDir) {
         var file = fileIn(metadataDir).resolveSibling(SOURCE_FILE);
         ImportFileCodec.Source source;
         try (var in = open(file)) {
             source = ImportFileCodec.readHeader(in).source();
         } catch (IOException _) {
-            return Optional.empty(); // The node was not imported, or the file was deleted.
+            return; // The node was not imported, or the file was deleted.
         }
         try {
             var _ = SourceCheck.run(source);
-            return Optional.empty();
-        } catch (ImportException _) {
-            return Optional.of(
-                    "Kafka has run on %s since this node was imported, so anything that clients wrote to it is missing here. If this directory is from a rehearsal, import into a new one; if it holds your current data, delete %s to end this warning"
-                            .formatted(Path.of(source.metadataLog()).getParent(), file));
+        } catch (ImportException outdated) {
+            throw new ImportException(
+                    "Kafka has run on %s since it was imported into %s, which lacks anything that clients wrote to Kafka since; nothing was changed: after a rehearsal, stop Kafka and run moldau import into new directories on all nodes. If this directory has your current data, delete %s and start again"
+                            .formatted(
+                                    Path.of(source.metadataLog()).getParent(), metadataDir, file),
+                    outdated);
         }
     }
 

@@ -32,6 +32,6 @@ public final class StoreSettings {
     public BrokerConfig load(Map<String, String> flags) {
         var all = new LinkedHashMap<>(overrides);
         all.putAll(flags);
-        return SettingsOptions.load(configFile, all);
+        return SettingsOptions.loadForStore(configFile, all);
     }
 }

@@ -46,7 +46,7 @@ public record DefaultDataDirectory(Path path, Optional<String> notice) {
         return names != null && names.length > 0;
     }
 
-    private static boolean isSame(Path one, Path other) {
+    static boolean isSame(Path one, Path other) {
         try {
             return Files.isSameFile(one, other);
         } catch (IOException _) {

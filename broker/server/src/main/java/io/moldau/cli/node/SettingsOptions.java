@@ -2,6 +2,7 @@ package io.moldau.cli.node;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.config.definition.NodeSettings;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.broker.setting.SettingUnits;
 import io.moldau.cli.common.CliException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,19 +58,45 @@ public final class SettingsOptions {
             description = "cluster addresses of other nodes (cluster.join)")
     private String join;
 
-    /// Loads the settings for a command that reads a node's files or store.
+    private final Path kafkaDefault;
+
+    public SettingsOptions() {
+        this(Path.of(NodeSettings.KAFKA_LOG_DIR));
+    }
+
+    SettingsOptions(Path kafkaDefault) {
+        this.kafkaDefault = kafkaDefault;
+    }
+
+    /// Loads the settings for a command that reads a node's files.
     ///
     /// @param overrides take precedence over the file and the environment
     /// @throws InvalidSettingException if a setting is refused or has an invalid value
     public static BrokerConfig load(@Nullable Path configFile, Map<String, String> overrides) {
         var options = new SettingsOptions();
-        options.configFile = configFile;
-        var sources = options.sources(System.getenv());
-        return BrokerConfig.load(
-                new SettingSources(sources.file(), sources.environment(), overrides));
+        return BrokerConfig.load(options.withDirectory(options.given(configFile, overrides)));
     }
 
+    /// Loads the settings for a command that reads a store, and so needs no data directory.
+    ///
+    /// @throws InvalidSettingException if a setting is refused or has an invalid value
+    public static BrokerConfig loadForStore(
+            @Nullable Path configFile, Map<String, String> overrides) {
+        return BrokerConfig.load(new SettingsOptions().given(configFile, overrides));
+    }
+
+    private SettingSources given(@Nullable Path file, Map<String, String> overrides) {
+        configFile = file;
+        var sources = given(System.getenv());
+        return new SettingSources(sources.file(), sources.environment(), overrides);
+    }
+
+    /// @throws CliException if the file cannot be read, or the data directory is ambiguous
     public SettingSources sources(Map<String, String> environment) {
+        return withDirectory(given(environment));
+    }
+
+    private SettingSources given(Map<String, String> environment) {
         var commandLine = new LinkedHashMap<>(SettingUnits.toPlain(overrides));
         if (data != null) {
             commandLine.put("log.dirs", absolute(data));
@@ -79,34 +107,32 @@ public final class SettingsOptions {
         if (join != null) {
             commandLine.put("cluster.join", join);
         }
-        var file =
-                file(environment)
-                        .map(SettingsOptions::read)
-                        .orElseGet(() -> withoutFile(environment));
+        var file = file(environment).map(SettingsOptions::read).orElseGet(Map::of);
         return new SettingSources(file, environment, commandLine);
     }
 
-    /// Without a file, only the data directory differs from Kafka's default: operating systems
-    /// clear /tmp, and it may contain Kafka's data.
-    private static Map<String, String> withoutFile(Map<String, String> environment) {
-        return SettingSources.namesDataDirectory(environment)
-                ? Map.of()
-                : Map.of("log.dir", defaultDirectory(environment).path().toString());
+    private SettingSources withDirectory(SettingSources given) {
+        var file = new LinkedHashMap<>(given.file());
+        defaultDirectory(given)
+                .ifPresent(directory -> file.put("log.dir", directory.path().toString()));
+        return new SettingSources(file, given.environment(), given.overrides());
     }
 
-    private static DefaultDataDirectory defaultDirectory(Map<String, String> environment) {
-        return DefaultDataDirectory.of("moldau", environment);
+    /// Returns empty if a setting or the package names a data directory.
+    private Optional<DefaultDataDirectory> defaultDirectory(SettingSources given) {
+        if (given.namesDataDirectory()) {
+            return Optional.empty();
+        }
+        var own = DefaultDataDirectory.of("moldau", given.environment());
+        boolean hasFile = file(given.environment()).isPresent();
+        return Optional.of(new NodeDirectoryChoice(own, kafkaDefault).select(hasFile));
     }
 
-    /// Returns the notice of the default data directory, if no setting replaces that directory.
-    Optional<String> directoryNotice(Map<String, String> environment) {
-        boolean isNamed =
-                data != null
-                        || overrides.containsKey("log.dirs")
-                        || overrides.containsKey("log.dir")
-                        || SettingSources.namesDataDirectory(environment)
-                        || file(environment).isPresent();
-        return isNamed ? Optional.empty() : defaultDirectory(environment).notice();
+    /// Like [#sources(Map)], and passes on what the operator must know about the default directory.
+    SettingSources sources(Map<String, String> environment, Consumer<String> onNotice) {
+        var given = given(environment);
+        defaultDirectory(given).flatMap(DefaultDataDirectory::notice).ifPresent(onNotice);
+        return withDirectory(given);
     }
 
     private Optional<Path> file(Map<String, String> environment) {

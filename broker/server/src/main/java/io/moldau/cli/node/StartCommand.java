@@ -8,7 +8,6 @@ import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.jmx.RemoteJmx;
-import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.broker.logging.Logging;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.cli.common.CliException;
@@ -61,8 +60,7 @@ public class StartCommand extends MoldauCommand {
             Logging.setFormat(logFormat);
             ClassPreloader.start(List.of());
             new HaltOnInvariantViolation(session().err(), Runtime.getRuntime()::halt).install();
-            settings.directoryNotice(System.getenv()).ifPresent(LOGGER::warn);
-            run(settings.sources(System.getenv()));
+            run(settings.sources(System.getenv(), LOGGER::warn));
             return ExitStatus.OK;
         } catch (InvalidSettingException invalid) {
             throw new CliException(ExitStatus.BAD_SETTING, invalid.getMessage());
@@ -93,7 +91,6 @@ public class StartCommand extends MoldauCommand {
                 List.of(config.metadataDir().resolve(NativeLibraryDirectory.IN_DATA_DIRECTORY)));
         var users = initialUsers.users(System.getenv());
         config.warnings().forEach(warning -> LOGGER.atWarn().log(warning));
-        PendingImport.outdatedWarning(config.metadataDir()).ifPresent(LOGGER::warn);
         RemoteJmx.warning(System.getProperties()).ifPresent(LOGGER::warn);
         var _ = VirtualThreadWatchdog.start();
         var shutdown = new ShutdownOnSignal();

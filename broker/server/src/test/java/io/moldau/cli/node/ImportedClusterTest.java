@@ -446,20 +446,23 @@ class ImportedClusterTest {
     }
 
     @Test
-    void theDirectoryOfARehearsalIsOutdatedOnceKafkaHasRunAgain() {
+    void theDirectoryOfARehearsalIsRejectedOnceKafkaHasRunAgain() throws Exception {
         var kafka = kafka(1);
         kafka.shutDown();
         importNode(kafka, 1);
         nodes.configure(1, "broker,controller", nodes.voters(1));
         nodes.start(1);
         nodes.stop(1);
-        var data = directory.resolve("node1");
-        assertThat(PendingImport.outdatedWarning(data)).isEmpty();
+        nodes.start(1);
+        nodes.stop(1);
+        var source = directory.resolve("node1/quorum/kafka-source");
 
         kafka.metadata(new RegisterBrokerRecord().setBrokerId(1).setBrokerEpoch(9));
 
+        assertThatThrownBy(() -> nodes.start(1))
+                .hasMessageContainingAll("Kafka has run on", "moldau import", "delete " + source);
+        Files.delete(source);
         nodes.start(1);
-        assertThat(PendingImport.outdatedWarning(data).orElseThrow()).contains("Kafka has run on");
     }
 
     @Test
@@ -478,7 +481,7 @@ class ImportedClusterTest {
                 "import --verify --from %s -b %s".formatted(kafka.root(), nodes.clientAddress(1));
         assertThat(CommandResult.of(verify).assertSuccess())
                 .containsPattern("(?s)records +equal +1 .*offsets +equal +1 .*settings +equal +1 ");
-        assertThat(PendingImport.outdatedWarning(directory.resolve("node1"))).isEmpty();
+        assertThat(PendingImport.find(List.of(), directory.resolve("node1"), Map.of())).isEmpty();
 
         // when: the files have what the cluster lacks
         Files.delete(kafka.root().resolve("orders-0/00000000000000000000.log"));

@@ -62,8 +62,12 @@ public final class NodeSettings {
                     "The id of a new cluster; if not set, a random id is generated. A node"
                             + " does not start if its data belongs to a cluster with a"
                             + " different id. CLUSTER_ID also sets it.");
+    public static final String KAFKA_LOG_DIR = "/tmp/kafka-logs";
     public static final Setting LOG_DIR =
-            ofList("log.dir", "/tmp/kafka-logs", "The data directory, if log.dirs is not set.");
+            ofList(
+                    "log.dir",
+                    KAFKA_LOG_DIR,
+                    "The data directory, if log.dirs is not set. If neither is set, the directory is ~/.local/share/moldau or that of the package. Kafka's default applies only if it holds a node, and in the container image.");
     public static final Setting LOG_DIRS =
             withoutDefault(
                     "log.dirs",
