@@ -4,17 +4,20 @@ import io.moldau.broker.app.directory.DataInspection;
 import io.moldau.broker.app.directory.NodeRecovery;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
+import io.moldau.broker.app.remote.RunningOwner;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.Confirmation;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
+import io.moldau.env.UnitFormat;
 import io.moldau.metadata.decision.FeatureLevelException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,7 +57,7 @@ public final class RecoverCommand extends FormattedCommand {
     private boolean yes;
 
     @Override
-    protected int run() {
+    protected int run() throws InterruptedException {
         if (rejoin && !kept.isEmpty()) {
             throw CliException.usage(
                     "Give --keep on the node that makes the new quorum, and --rejoin on the others.");
@@ -75,7 +78,7 @@ public final class RecoverCommand extends FormattedCommand {
         }
     }
 
-    private void run(BrokerConfig config) throws IOException {
+    private void run(BrokerConfig config) throws IOException, InterruptedException {
         if (!dryRun && DataInspection.isRecoveryInterrupted(config)) {
             NodeRecovery.completeInterrupted(config);
             finish(new LinkedHashMap<>(), "Completed the interrupted recovery. Start this node.");
@@ -88,24 +91,54 @@ public final class RecoverCommand extends FormattedCommand {
             if (rejoin) {
                 rejoin(recovery);
             } else {
-                recover(recovery, ObjectStoreSetup.isConfigured(config));
+                recover(recovery, config);
             }
         }
     }
 
-    private void recover(NodeRecovery recovery, boolean hasStore) throws IOException {
+    private void recover(NodeRecovery recovery, BrokerConfig config)
+            throws IOException, InterruptedException {
+        boolean hasStore = ObjectStoreSetup.isConfigured(config);
         var plan = recovery.plan(kept, System.currentTimeMillis());
         var report =
                 new RecoveryReport(plan.source(), plan.result(), plan.offsets(), kept, hasStore);
         var json = report.asJson();
         if (isConfirmed(report.asText())) {
+            if (hasStore) {
+                requireNoRunningOwner(config, recovery.clusterId());
+            }
             json.put("previousMetadata", recovery.recover(plan).toString());
         }
         finish(json, report.nextSteps(json.get("previousMetadata")));
     }
 
-    private void rejoin(NodeRecovery recovery) throws IOException {
+    /// An unreachable store does not prevent a recovery, because the node asks again.
+    private void requireNoRunningOwner(BrokerConfig config, String clusterId)
+            throws InterruptedException {
+        Optional<String> store;
+        try {
+            store =
+                    RunningOwner.find(
+                            config,
+                            clusterId,
+                            timeoutMs ->
+                                    printStatus(
+                                            "Checking for %s that no other cluster uses the store."
+                                                    .formatted(UnitFormat.duration(timeoutMs))));
+        } catch (IOException unreachable) {
+            printNotice(
+                    "Cannot check whether another cluster uses the store (%s). The node checks that before it writes or deletes objects."
+                            .formatted(unreachable.getMessage()));
+            return;
+        }
+        if (store.isPresent()) {
+            throw CliException.failure(
+                    "The cluster %s still runs and uses the store %s, so nothing was changed. Stop all of its nodes. To rehearse with a copy of its disks, set remote.storage.url to a copy of the store."
+                            .formatted(clusterId, store.get()));
+        }
+    }
 
+    private void rejoin(NodeRecovery recovery) throws IOException {
         var json = new LinkedHashMap<String, Object>();
         json.put("clusterId", recovery.clusterId());
         json.put("nodeId", recovery.nodeId());

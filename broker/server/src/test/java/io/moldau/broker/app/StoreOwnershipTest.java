@@ -242,6 +242,52 @@ class StoreOwnershipTest {
         assertRecords("orders", 25);
     }
 
+    @Test
+    void copyIsNotRecoveredWhileTheOriginalUsesTheStore() throws Exception {
+        var copy = copyOfStoppedNode();
+        var identity = Files.readString(copy.resolve("quorum/quorum.properties"));
+        var recover =
+                "recover --yes --data %s --override remote.storage.url=%s"
+                        .formatted(copy, store.toUri());
+
+        var result = CommandResult.of(recover);
+
+        assertThat(result.text()).contains("still runs", "nothing was changed");
+        assertThat(result.status()).isOne();
+        assertThat(copy.resolve("quorum/quorum.properties")).hasContent(identity);
+        awaitState("owned");
+        stop();
+        CommandResult.of(recover + " --override remote.log.manager.task.interval.ms=1")
+                .assertSuccess();
+    }
+
+    @Test
+    void recoveredCopyLeavesTheStoreToTheRunningOriginal() throws Exception {
+        var copy = copyOfStoppedNode();
+        // Without the settings of the store, the command cannot ask the original.
+        CommandResult.of("recover --yes --data " + copy).assertSuccess();
+        var objects = segments(store);
+        // The original has the most time to respond if the copy's period is long.
+        var settings = settings(store, copy, "remote.log.manager.task.interval.ms=100");
+
+        try (var recovered = InProcessNodes.startNode(settings);
+                var other = TieredClients.of(recovered)) {
+            var target = " -b " + other.bootstrap();
+            until(() ->
+                    !CommandResult.of("remote status --format json" + target)
+                            .text()
+                            .contains("\"checking\""));
+
+            assertThat(CommandResult.of("remote status" + target).text())
+                    .contains("superseded", "still runs");
+            awaitState("owned");
+            clients.produce("orders", 25, 45);
+            clients.awaitLocalStart("orders", 40);
+            assertThat(segments(store)).containsAll(objects);
+            assertRecords("orders", 45);
+        }
+    }
+
     /// Fills the topic to offset 75, and keeps the new records on the disk.
     ///
     /// @param isBacklog true to upload them in parallel. Only the newest index then proves which

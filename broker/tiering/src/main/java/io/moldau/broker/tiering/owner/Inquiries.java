@@ -1,15 +1,12 @@
 package io.moldau.broker.tiering.owner;
 
 import io.moldau.broker.objectstore.ObjectStore;
-import java.util.HexFormat;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/// Finds out whether another cluster with the same ID runs, without affecting it. Thread-safe.
-///
-/// A node writes an object that is named after its incarnation. A cluster that lists such an object
-/// of a node that it does not have deletes it.
+/// Sends and answers a node's [inquiries][Inquiry], which find out whether another cluster with the
+/// same ID runs, without affecting it. Thread-safe.
 final class Inquiries {
     private record Wait(long untilMs, CompletableFuture<Void> ended) {}
 
@@ -22,28 +19,24 @@ final class Inquiries {
 
     /// Completes after two periods, with true if another cluster has answered.
     CompletableFuture<Boolean> isAnswered(ObjectStore store) {
-        var keys = context.keys();
-        var key =
-                keys.inquiry(context.metadata().image().node(context.nodeId()).incarnation())
-                        + "-"
-                        + HexFormat.of().toHexDigits(context.workers().random().getAsLong());
-        return context.call(
-                        () -> {
-                            keys.write(store, key);
-                            var wait =
-                                    new Wait(
-                                            context.nowMs() + 2 * context.periodMs(),
-                                            new CompletableFuture<>());
-                            waits.add(wait);
-                            return wait;
-                        })
-                .thenCompose(Wait::ended)
-                .thenCompose(_ ->
+        var image = context.metadata().image();
+        var sender = image.node(context.nodeId()).incarnation();
+        long nonce = context.workers().random().getAsLong();
+        return context.call(() -> Inquiry.write(store, image.clusterId(), sender, nonce))
+                .thenCompose(inquiry -> timeout().thenApply(_ -> inquiry))
+                .thenCompose(inquiry ->
                         context.call(() -> {
-                            boolean isAnswered = !ClaimKeys.exists(store, key);
-                            store.delete(key);
+                            boolean isAnswered = inquiry.isAnswered();
+                            inquiry.delete();
                             return isAnswered;
                         }));
+    }
+
+    private CompletableFuture<Void> timeout() {
+        long timeoutMs = Inquiry.timeoutMs(context.options().taskIntervalMs());
+        var wait = new Wait(context.nowMs() + timeoutMs, new CompletableFuture<>());
+        waits.add(wait);
+        return wait.ended();
     }
 
     /// Answers the inquiries of other clusters, and removes those of nodes that have restarted.

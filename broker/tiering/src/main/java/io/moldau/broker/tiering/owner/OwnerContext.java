@@ -31,7 +31,11 @@ public record OwnerContext(
     /// Returns the time within which a running cluster notices a foreign claim. It is also the
     /// shortest time between two claims.
     public long periodMs() {
-        return PERIOD_INTERVALS * options.taskIntervalMs();
+        return periodMs(options.taskIntervalMs());
+    }
+
+    static long periodMs(long taskIntervalMs) {
+        return PERIOD_INTERVALS * taskIntervalMs;
     }
 
     long nowMs() {

@@ -41,6 +41,17 @@ final class Ownership {
         return found;
     }
 
+    /// Records and returns the problem of a recovered cluster whose original has answered.
+    Problem onOriginalRuns() {
+        var found =
+                new Problem(
+                        StoreStatus.State.SUPERSEDED,
+                        "This cluster was recovered from the disks of the cluster %s, which still runs and uses the store, so this one neither uploads nor deletes. Stop this cluster. Or stop the other for good, and run 'moldau remote take-over' on this one"
+                                .formatted(context.claims().image().clusterId()));
+        problem = found;
+        return found;
+    }
+
     private @Nullable Problem problemOf(Finding finding, StoreClaims claims) {
         if (!claims.isStoreInUse()) {
             return null;

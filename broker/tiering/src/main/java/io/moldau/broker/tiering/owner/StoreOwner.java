@@ -42,6 +42,7 @@ public final class StoreOwner implements StoreAccess {
     private volatile @Nullable Finding judged;
 
     private volatile long problemSinceMs;
+    private volatile boolean hasFoundOriginal;
 
     public StoreOwner(OwnerContext context) {
         this.context = context;
@@ -127,11 +128,7 @@ public final class StoreOwner implements StoreAccess {
             return done(); // This node's metadata was outdated. It lists again.
         }
         if (claims.state().getRecovered() && (finding.isOwn() || finding.hasUnknown(claims))) {
-            // The lost quorum's claims look foreign, and the recovery adopts its objects.
-            ownership.clearProblem();
-            return schedule.isDue(claims)
-                    ? writer.takeOver(finding, Takeover.getDefaultInstance())
-                    : done();
+            return takeOverAfterRecovery(finding, claims);
         }
         judge(finding);
         if (!claims.isStoreInUse()) {
@@ -147,6 +144,37 @@ public final class StoreOwner implements StoreAccess {
                 : done();
     }
 
+    /// The lost quorum's claims look foreign, and the recovery adopts its objects. But the
+    /// recovered disks may be a copy, so the node first asks whether the original still runs. If it
+    /// does, the node does not ask again, because a restart of the original must not end its
+    /// ownership.
+    private CompletableFuture<?> takeOverAfterRecovery(Finding finding, StoreClaims claims) {
+        if (hasFoundOriginal) {
+            report(ownership.problem(), ownership.onOriginalRuns());
+            return done();
+        }
+        ownership.clearProblem();
+        if (!schedule.isDue(claims)) {
+            return done();
+        }
+        return inquiries
+                .isAnswered(finding.store().store())
+                .thenCompose(isAnswered -> {
+                    if (context.claims().lastSequence() != claims.lastSequence()) {
+                        return done(); // Another node has begun the take-over meanwhile.
+                    }
+                    if (isAnswered) {
+                        hasFoundOriginal = true;
+                        report(ownership.problem(), ownership.onOriginalRuns());
+                        return done();
+                    }
+                    return context.call(locator::locate)
+                            .thenCompose(current ->
+                                    writer.takeOver(current, Takeover.getDefaultInstance()))
+                            .thenAccept(_ -> {});
+                });
+    }
+
     /// Spares this node the wait for the next task interval.
     private void onAdvanced(Finding finding) {
         if (!finding.hasUnknown(context.claims())) {
@@ -156,8 +184,10 @@ public final class StoreOwner implements StoreAccess {
     }
 
     private void judge(Finding finding) {
-        var before = ownership.problem();
-        var problem = ownership.judge(finding);
+        report(ownership.problem(), ownership.judge(finding));
+    }
+
+    private void report(Ownership.@Nullable Problem before, Ownership.@Nullable Problem problem) {
         if (problem != null && (before == null || before.state() != problem.state())) {
             problemSinceMs = context.workers().clock().wallMs();
             LOGGER.atError()
@@ -179,7 +209,7 @@ public final class StoreOwner implements StoreAccess {
                 : writer.deleteBelow(claims.lastSequence() + 1, finding);
     }
 
-    private static CompletableFuture<?> done() {
+    private static CompletableFuture<Void> done() {
         return CompletableFuture.completedFuture(null);
     }
 
