@@ -51,13 +51,11 @@ public final class BatchPreparer {
         return rewrite(batch, records, policy, validator.maxTimestampMs());
     }
 
-    /// Rejects a batch without decompressing it. An error in its frame or header has precedence
-    /// over `reason`.
+    /// Rejects a batch as too large, without decompressing it. An error in its frame or header has
+    /// precedence over `reason`.
     public static PreparedBatch reject(ByteBuffer batch, BatchPolicy policy, String reason) {
         var rejected = checkEnvelope(BatchValidator.forCurrentThread(), batch, policy);
-        return rejected != null
-                ? rejected
-                : invalid(policy, null, BatchValidationError.of(Errors.INVALID_RECORD, reason));
+        return rejected != null ? rejected : invalid(policy, null, BatchValidator.tooLarge(reason));
     }
 
     /// Only the log knows whether the batch may be transactional, so both kinds pass here.

@@ -155,6 +155,8 @@ public final class BatchValidator {
             reader.setLimits(rules.decompression());
             reader.open(batch, batch.position(), batch.remaining());
             return checkEachRecord(batch, rules, nowMs);
+        } catch (MalformedBatchException.TooLarge e) {
+            return tooLarge(e.getMessage());
         } catch (MalformedBatchException e) {
             return invalid(e.getMessage());
         } catch (CodecMissingException e) {
@@ -221,9 +223,12 @@ public final class BatchValidator {
 
     /// Also used for a batch that exceeds the limit after recompression.
     static BatchValidationError tooLarge(long size, int maxBytes) {
-        return BatchValidationError.of(
-                Errors.MESSAGE_TOO_LARGE,
-                "batch of %s bytes exceeds max.message.bytes %s".formatted(size, maxBytes));
+        return tooLarge("batch of %s bytes exceeds max.message.bytes %s".formatted(size, maxBytes));
+    }
+
+    /// The Java producer splits a batch of several records on this error, and on no other.
+    static BatchValidationError tooLarge(String message) {
+        return BatchValidationError.of(Errors.MESSAGE_TOO_LARGE, message);
     }
 
     /// Collects the errors of the invalid records.

@@ -24,7 +24,7 @@ public record DecompressionLimits(int recordBytes, long batchBytes) {
                             .formatted(length, recordBytes));
         }
         if (end > batchBytes) {
-            throw new MalformedBatchException(
+            throw new MalformedBatchException.TooLarge(
                     "decompressed batch of at least %s bytes exceeds max.decompressed.batch.bytes %s"
                             .formatted(end, batchBytes));
         }

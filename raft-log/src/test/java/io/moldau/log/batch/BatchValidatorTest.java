@@ -186,7 +186,7 @@ class BatchValidatorTest {
         var rejection =
                 validator.check(batch, rulesWith(new DecompressionLimits(1000, 2000)), NOW_MS);
 
-        assertThat(rejection.error()).isEqualTo(Errors.INVALID_RECORD);
+        assertThat(rejection.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
         assertThat(rejection.message()).contains("max.decompressed.batch.bytes 2000");
     }
 

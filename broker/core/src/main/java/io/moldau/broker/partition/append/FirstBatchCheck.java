@@ -9,13 +9,14 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the second batch of an idempotent producer from becoming the first of an empty log. If it
-/// did, the retry of the first batch would be out of order for ever. Confined to the partition's
-/// shard thread.
+/// Keeps the second batch of an idempotent producer from becoming its first: in an empty log, and
+/// in any log after the first batch has been rejected. If it did, the retry of the first batch
+/// would be out of order for ever. Confined to the partition's shard thread.
 ///
 /// A producer that has written to a deleted topic of the same name also starts above sequence 0,
 /// and `OUT_OF_ORDER_SEQUENCE_NUMBER` is fatal for its oldest batch in librdkafka. So the error is
@@ -48,18 +49,38 @@ final class FirstBatchCheck {
         this.clock = clock;
     }
 
-    /// Notes a batch that was rejected before [#check]. A later batch is then not the producer's
-    /// oldest.
-    void onRejected(ByteBuffer records) {
-        if (attempts != null && records.remaining() >= BatchLayout.HEADER_BYTES) {
-            var producer = TransactionAppender.producerOf(records);
-            var attempt = attemptOf(producer);
-            if (attempt != null) {
-                attempts.put(
-                        producer.producerId(),
-                        attempt.then(TransactionAppender.sequenceOf(records)));
-            }
+    /// Notes a batch that was rejected for a reason other than [#check]. If the producer sends it
+    /// again, whole or split, a later batch is not its oldest.
+    void onRejected(ByteBuffer records, Errors error) {
+        boolean isSentAgain =
+                error == Errors.MESSAGE_TOO_LARGE
+                        || error.exception() instanceof RetriableException;
+        if (!isSentAgain
+                || records.remaining() < BatchLayout.HEADER_BYTES
+                || TransactionAppender.isTransactional(records)) {
+            return;
         }
+        var producer = TransactionAppender.producerOf(records);
+        int sequence = TransactionAppender.sequenceOf(records);
+        var attempt = attemptOf(producer);
+        if (attempt != null) {
+            attempts.put(producer.producerId(), attempt.then(sequence));
+        } else if (producer.producerId() >= 0 && sequence == 0 && begin(producer, sequence)) {
+            rejectedNanos = clock.monotonicNanos();
+        }
+    }
+
+    /// Returns false if there is no room for the producer.
+    private boolean begin(ProducerEpoch producer, int sequence) {
+        attempts = attempts == null ? new HashMap<>() : attempts;
+        if (attempts.size() >= PRODUCERS_MAX) {
+            return false;
+        }
+        attempts.merge(
+                producer.producerId(),
+                new Attempt(producer.epoch(), sequence, sequence),
+                (known, next) -> next.epoch() > known.epoch() ? next : known);
+        return true;
     }
 
     /// Returns null if the batch, which is not validated yet, may be passed to the log.
@@ -84,21 +105,15 @@ final class FirstBatchCheck {
             forget(producer);
             return null;
         }
-        attempts = attempts == null ? new HashMap<>() : attempts;
         if (attempt != null) {
             attempts.put(producer.producerId(), attempt.then(sequence));
-        } else if (log.logEndOffset() > 0 || attempts.size() >= PRODUCERS_MAX) {
+        } else if (log.logEndOffset() > 0 || !begin(producer, sequence)) {
             return null;
-        } else {
-            attempts.merge(
-                    producer.producerId(),
-                    new Attempt(producer.epoch(), sequence, sequence),
-                    (known, next) -> next.epoch() > known.epoch() ? next : known);
         }
         rejectedNanos = clock.monotonicNanos();
         return AppendResult.Rejected.of(
                 Errors.LEADER_NOT_AVAILABLE,
-                "the partition is new, and producer %s starts with sequence number %s; retry its oldest batch"
+                "producer %s is new in the partition, but starts with sequence number %s; retry its oldest batch"
                         .formatted(producer.producerId(), sequence));
     }
 

@@ -57,12 +57,12 @@ public final class LeaderAppender {
     /// See `Partition.append`. This node must be the leader.
     public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
         if (options.acksAll() && replica.view().isUnderMinIsr()) {
-            firstBatches.onRejected(records);
+            firstBatches.onRejected(records, Errors.NOT_ENOUGH_REPLICAS);
             callback.accept(notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS));
             return;
         }
         if (logHandle.diskSpaceLevel() != DiskSpaceLevel.ENOUGH) {
-            firstBatches.onRejected(records);
+            firstBatches.onRejected(records, Errors.KAFKA_STORAGE_ERROR);
             callback.accept(storageFailure(logHandle.diskFullMessage()));
             return;
         }
@@ -82,7 +82,14 @@ public final class LeaderAppender {
             return transactions.append(records, options);
         }
         var gap = firstBatches.check(records, logHandle.log());
-        return gap != null ? gap : replica.append(records, options.prepared(), AppendMode.CLIENT);
+        if (gap != null) {
+            return gap;
+        }
+        var result = replica.append(records, options.prepared(), AppendMode.CLIENT);
+        if (result instanceof AppendResult.Rejected rejected) {
+            firstBatches.onRejected(records, rejected.error());
+        }
+        return result;
     }
 
     /// See `Partition.writeMarker`. This node must be the leader.

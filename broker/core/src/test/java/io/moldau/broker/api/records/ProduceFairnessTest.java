@@ -188,7 +188,7 @@ class ProduceFairnessTest {
 
         var response = send(heavy, batch(Compression.zstd().build(), 4 * MB)).join();
 
-        assertThat(response.errorCode()).isEqualTo(Errors.INVALID_RECORD.code());
+        assertThat(response.errorCode()).isEqualTo(Errors.MESSAGE_TOO_LARGE.code());
         assertThat(response.errorMessage()).contains("has 2097152 bytes for decompression");
     }
 
