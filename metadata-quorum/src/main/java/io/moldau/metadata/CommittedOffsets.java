@@ -59,6 +59,17 @@ public interface CommittedOffsets {
         return !all(group).isEmpty();
     }
 
+    /// Returns the offsets that have expired, but from which their groups can still continue. The
+    /// other methods omit them, so they are in no list, metric or count.
+    default CommittedOffsets expired() {
+        return OffsetIndex.EMPTY;
+    }
+
+    /// Returns a view of every offset from which a group can continue.
+    default CommittedOffsets withExpired() {
+        return new CurrentAndExpiredOffsets(this);
+    }
+
     /// Estimates the heap of the offsets, their history and those in the trash, in constant time.
     default long heapBytes() {
         return 0;

@@ -304,6 +304,23 @@ public sealed interface MetadataCommand {
         }
     }
 
+    /// Turns committed offsets of one group into [expired ones][CommittedOffsets#expired()].
+    ///
+    /// @param removesGroup true to expire all of its offsets, and to remove the rest of the group
+    ///   as [DeleteGroup] does
+    /// @param coordinatorEpoch see [CommitOffsets]
+    record ExpireOffsets(
+            String group, List<TopicPartitions> topics, boolean removesGroup, int coordinatorEpoch)
+            implements GroupCommand {
+        @Override
+        public Role.GroupCoordinator coordinator() {
+            return new Role.GroupCoordinator(group, coordinatorEpoch);
+        }
+    }
+
+    /// Deletes the expired offsets of these groups. Their other offsets stay.
+    record DropExpiredOffsets(List<String> groups) implements MetadataCommand {}
+
     /// Saves the state of a classic group.
     ///
     /// @param coordinatorEpoch see [CommitOffsets]

@@ -5,7 +5,7 @@ import org.apache.kafka.common.Uuid;
 /// A committed offset.
 ///
 /// @param leaderEpoch the leader epoch of the last consumed record, or -1
-/// @param expireTimestampMs the expiry time that the client requested, -1 or [#COPIED]
+/// @param expireTimestampMs the expiry time that the client requested, -1, [#COPIED] or [#EXPIRED]
 /// @param topicId the ID of the topic for which the offset was committed
 public record OffsetAndMetadata(
         long offset,
@@ -17,6 +17,18 @@ public record OffsetAndMetadata(
     /// In place of an expiry time, marks an offset that a cluster link wrote. It expires like one
     /// with -1, and a client's next commit removes the mark.
     public static final long COPIED = -2;
+
+    /// In place of an expiry time, marks one of the [expired offsets][CommittedOffsets#expired()].
+    public static final long EXPIRED = -3;
+
+    public boolean isExpired() {
+        return expireTimestampMs == EXPIRED;
+    }
+
+    OffsetAndMetadata asExpired() {
+        return new OffsetAndMetadata(
+                offset, leaderEpoch, metadata, commitTimestampMs, EXPIRED, topicId);
+    }
 
     public boolean isCopied() {
         return expireTimestampMs == COPIED;

@@ -222,6 +222,10 @@ public final class OffsetBlock {
         return commitTimestampMs;
     }
 
+    long expireTimestampMs() {
+        return expireTimestampMs;
+    }
+
     public int coordinatorEpoch() {
         return coordinatorEpoch;
     }

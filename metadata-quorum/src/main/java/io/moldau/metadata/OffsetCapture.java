@@ -40,9 +40,11 @@ public final class OffsetCapture implements AutoCloseable {
 
     private List<TopicOffsets> serialize(String group) {
         var topics = new ArrayList<TopicOffsets>();
-        for (var topic : new TreeMap<>(table.topics(group)).entrySet()) {
-            var block = StoredOffsetsEncoder.snapshotBlock(group, topic.getValue());
-            topics.add(new TopicOffsets(topic.getKey(), block));
+        for (var index : table.indexes()) {
+            for (var topic : new TreeMap<>(index.topics(group)).entrySet()) {
+                var block = StoredOffsetsEncoder.snapshotBlock(group, topic.getValue());
+                topics.add(new TopicOffsets(topic.getKey(), block));
+            }
         }
         return topics;
     }
@@ -51,12 +53,13 @@ public final class OffsetCapture implements AutoCloseable {
     public SortedSet<String> groups() {
         // A group is preserved before it is deleted, so one that the first set lacks is in the
         // second.
-        var groups = new TreeSet<>(table.groups());
+        var groups = new TreeSet<>(table.withExpired().groups());
         groups.addAll(serialized.keySet());
         return groups;
     }
 
-    /// Returns the captured offsets of a group, sorted by topic name, and releases them.
+    /// Returns the captured offsets of a group, sorted by topic name with the expired ones last,
+    /// and releases them.
     public List<TopicOffsets> take(String group) {
         var topics = serialized.computeIfAbsent(group, this::serialize);
         serialized.put(group, List.of());

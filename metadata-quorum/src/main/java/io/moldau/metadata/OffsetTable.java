@@ -11,17 +11,12 @@ import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.streams.StreamsGroupChange;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -31,25 +26,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Only the apply thread writes, and any thread may read. Deleting a topic deletes its offsets, so
 /// a new topic with the same name does not inherit them.
+///
+/// An [expired][#expired()] offset is marked with [OffsetAndMetadata#EXPIRED], so snapshots and the
+/// trash store it like any other.
 public final class OffsetTable implements CommittedOffsets {
-    /// The map of a group and its entry, without the group ID.
-    private static final int GROUP_BYTES = 152;
-
-    private final ConcurrentMap<String, ConcurrentMap<String, PartitionOffsets>> groups =
-            new ConcurrentHashMap<>();
+    // A partition of a group is in at most one of these. It is added to one before it is removed
+    // from the other, so that readers always find it.
+    private final OffsetIndex current = new OffsetIndex();
+    private final OffsetIndex expired = new OffsetIndex();
 
     /// The offsets of the topics in the trash, in the order in which they are restored. Only the
     /// apply thread uses the map, and its lists are immutable.
     private final Map<Uuid, List<OffsetBlock>> trash = new HashMap<>();
 
-    private final OffsetsByTopic byTopic = new OffsetsByTopic();
     private final OffsetHistory history = new OffsetHistory();
     private final List<OffsetCapture> captures = new CopyOnWriteArrayList<>();
-
-    private final AtomicLong count = new AtomicLong();
-
-    /// The heap of `groups`, `byTopic` and `trash`.
-    private final AtomicLong heapBytes = new AtomicLong();
 
     /// Captures the current content without copying the offsets. Must be called by the thread that
     /// applies commands.
@@ -72,58 +63,47 @@ public final class OffsetTable implements CommittedOffsets {
 
     @Override
     public @Nullable OffsetAndMetadata get(String group, String topic, int partition) {
-        var topics = groups.get(group);
-        var offsets = topics == null ? null : topics.get(topic);
-        return offsets == null ? null : offsets.get(partition);
+        return current.get(group, topic, partition);
     }
 
     @Override
     public Map<TopicPartition, OffsetAndMetadata> all(String group) {
-        var all = new HashMap<TopicPartition, OffsetAndMetadata>();
-        topics(group)
-                .forEach((topic, offsets) ->
-                        offsets.forEach((partition, committed) ->
-                                all.put(new TopicPartition(topic, partition), committed)));
-        return all;
+        return current.all(group);
     }
 
     @Override
     public void forEach(String group, OffsetVisitor visitor) {
-        topics(group)
-                .forEach((topic, offsets) -> {
-                    if (visitor.needs(topic)) {
-                        offsets.forEachRow((partition, page, row) ->
-                                visitor.visit(topic, partition, page.offset(row)));
-                    }
-                });
+        current.forEach(group, visitor);
     }
 
     @Override
     public long checksum(String group) {
-        var checksum = new OffsetChecksum();
-        topics(group).values().forEach(checksum::add);
-        return checksum.value();
+        return current.checksum(group);
     }
 
     @Override
     public Set<String> groups() {
-        // Set.copyOf takes quadratic time for the consecutive hash codes of numbered names.
-        return Collections.unmodifiableSet(new HashSet<>(groups.keySet()));
+        return current.groups();
     }
 
     @Override
     public boolean contains(String group) {
-        return groups.containsKey(group);
+        return current.contains(group);
     }
 
     @Override
     public long count() {
-        return count.get();
+        return current.count();
+    }
+
+    @Override
+    public CommittedOffsets expired() {
+        return expired;
     }
 
     @Override
     public long heapBytes() {
-        return heapBytes.get() + history.heapBytes();
+        return current.heapBytes() + history.heapBytes();
     }
 
     @Override
@@ -133,8 +113,8 @@ public final class OffsetTable implements CommittedOffsets {
 
     /// Records a history entry for a group that is about to become empty or lose its offsets.
     private void recordHistory(String group, ClusterImage before) {
-        var topics = groups.get(group);
-        if (topics != null && before.supports(FeatureLevel.OFFSET_HISTORY)) {
+        var topics = current.topics(group);
+        if (!topics.isEmpty() && before.supports(FeatureLevel.OFFSET_HISTORY)) {
             history.recordOffsets(group, topics);
         }
     }
@@ -151,7 +131,16 @@ public final class OffsetTable implements CommittedOffsets {
             case DeleteGroup(var group, _) -> {
                 recordHistory(group, before);
                 beforeChange(group);
-                removeGroup(group);
+                current.removeGroup(group);
+                expired.removeGroup(group);
+            }
+            case MetadataCommand.ExpireOffsets expire -> {
+                recordHistory(expire.group(), before);
+                expire(expire);
+            }
+            case MetadataCommand.DropExpiredOffsets(var groups) -> {
+                groups.forEach(this::beforeChange);
+                groups.forEach(expired::removeGroup);
             }
             case SaveGroup(var group, _) when group.members().isEmpty() ->
                     recordHistory(group.groupId(), before);
@@ -224,17 +213,14 @@ public final class OffsetTable implements CommittedOffsets {
 
     private void commit(OffsetBlock block, ClusterImage image) {
         beforeChange(block.group());
-        var existing = groups.get(block.group());
-        if (existing != null && image.supports(FeatureLevel.OFFSET_HISTORY)) {
+        var existing = current.topics(block.group());
+        if (!existing.isEmpty() && image.supports(FeatureLevel.OFFSET_HISTORY)) {
             history.beforeCommit(block.group(), block.commitTimestampMs(), existing);
         }
         block.read((topicId, rows) -> {
             var topic = image.topic(topicId);
             if (topic != null && topic.hasPartition(rows.partition(0))) {
-                put(
-                        getOrCreateOffsets(block.group(), topic.name(), topic.id()),
-                        rows,
-                        topic.partitions().size());
+                put(block.group(), topic.name(), topic.id(), rows, topic.partitions().size());
             }
         });
     }
@@ -270,7 +256,7 @@ public final class OffsetTable implements CommittedOffsets {
         }
         var name = before.topicName(topicId);
         var blocks = new ArrayList<OffsetBlock>();
-        for (var offsets : name == null ? List.<PartitionOffsets>of() : byTopic.of(name)) {
+        for (var offsets : name == null ? List.<PartitionOffsets>of() : offsetsFor(name)) {
             blocks.add(StoredOffsetsEncoder.snapshotBlock(offsets.group(), offsets));
         }
 
@@ -283,7 +269,8 @@ public final class OffsetTable implements CommittedOffsets {
     /// The blocks of one group stay in the order of their commits. The groups are sorted, because
     /// callers take them from maps whose order differs between nodes.
     public void addToTrash(Uuid topicId, List<OffsetBlock> blocks) {
-        blocks.forEach(block -> heapBytes.addAndGet(HeapSize.of(block)));
+        blocks.forEach(
+                block -> indexFor(block.expireTimestampMs()).addHeapBytes(HeapSize.of(block)));
         trash.put(
                 topicId,
                 Stream.concat(trash.getOrDefault(topicId, List.of()).stream(), blocks.stream())
@@ -294,7 +281,8 @@ public final class OffsetTable implements CommittedOffsets {
     private @Nullable List<OffsetBlock> removeFromTrash(Uuid topicId) {
         var blocks = trash.remove(topicId);
         if (blocks != null) {
-            blocks.forEach(block -> heapBytes.addAndGet(-HeapSize.of(block)));
+            blocks.forEach(
+                    block -> indexFor(block.expireTimestampMs()).addHeapBytes(-HeapSize.of(block)));
         }
         return blocks;
     }
@@ -314,116 +302,86 @@ public final class OffsetTable implements CommittedOffsets {
         }
     }
 
-    private void put(PartitionOffsets offsets, CommittedOffsetRows rows, int partitionCount) {
-        long before = offsets.heapBytes();
-        int sizeBefore = offsets.size();
-        offsets.put(rows, partitionCount);
-        if (offsets.heapBytes() != before) {
-            heapBytes.addAndGet(offsets.heapBytes() - before);
-        }
-        if (offsets.size() != sizeBefore) {
-            count.addAndGet(offsets.size() - sizeBefore);
+    private OffsetIndex indexFor(long expireTimestampMs) {
+        return expireTimestampMs == OffsetAndMetadata.EXPIRED ? expired : current;
+    }
+
+    private void put(
+            String group,
+            String topic,
+            Uuid topicId,
+            CommittedOffsetRows rows,
+            int partitionCount) {
+        indexFor(rows.expireTimestampMs()).put(group, topic, topicId, rows, partitionCount);
+        var other = rows.expireTimestampMs() == OffsetAndMetadata.EXPIRED ? current : expired;
+        if (other.topics(group).containsKey(topic)) {
+            for (int row = 0; row < rows.count(); row++) {
+                other.remove(group, topic, rows.partition(row));
+            }
         }
     }
 
-    private void removeGroup(String group) {
-        var topics = groups.remove(group);
-        if (topics != null) {
-            heapBytes.addAndGet(-GROUP_BYTES - HeapSize.ofString(group));
-            topics.forEach(this::onRemoved);
+    private void expire(MetadataCommand.ExpireOffsets command) {
+        var group = command.group();
+        if (command.removesGroup()) {
+            current.all(group)
+                    .keySet()
+                    .forEach(name -> expire(group, name.topic(), name.partition()));
+        }
+        for (var topic : command.topics()) {
+            topic.partitions().forEach(partition -> expire(group, topic.topic(), partition));
         }
     }
 
-    private void onRemoved(String topic, PartitionOffsets offsets) {
-        long indexBytes = byTopic.heapBytes();
-        byTopic.remove(topic, offsets);
-        heapBytes.addAndGet(byTopic.heapBytes() - indexBytes - offsets.heapBytes());
-        count.addAndGet(-offsets.size());
-    }
-
-    private PartitionOffsets getOrCreateOffsets(String group, String topic, Uuid topicId) {
-        var topics = groups.get(group);
-        if (topics == null) {
-            topics = new ConcurrentHashMap<>(4);
-            groups.put(group, topics);
-            heapBytes.addAndGet(GROUP_BYTES + HeapSize.ofString(group));
+    private void expire(String group, String topic, int partition) {
+        var committed = current.get(group, topic, partition);
+        if (committed != null) {
+            var rows = CommittedOffsetRows.of(partition, committed.asExpired());
+            restore(group, topic, committed.topicId(), rows);
         }
-        var offsets = topics.get(topic);
-        if (offsets == null) {
-            // All offsets of a group share one instance of its ID.
-            var id = topics.isEmpty() ? group : topics.values().iterator().next().group();
-            offsets = new PartitionOffsets(id, topicId);
-            topics.put(topic, offsets);
-            long indexBytes = byTopic.heapBytes();
-            byTopic.add(topic, offsets);
-            heapBytes.addAndGet(byTopic.heapBytes() - indexBytes + offsets.heapBytes());
-        }
-        return offsets;
     }
 
     private void delete(DeleteOffsets command) {
-        var topics = groups.get(command.group());
-        if (topics == null) {
-            return;
-        }
         beforeChange(command.group());
         for (var deleted : command.topics()) {
-            var offsets = topics.get(deleted.topic());
-            if (offsets == null) {
-                continue;
+            for (int partition : deleted.partitions()) {
+                current.remove(command.group(), deleted.topic(), partition);
+                expired.remove(command.group(), deleted.topic(), partition);
             }
-            long bytesBefore = offsets.heapBytes();
-            int sizeBefore = offsets.size();
-            deleted.partitions().forEach(offsets::remove);
-            heapBytes.addAndGet(offsets.heapBytes() - bytesBefore);
-            count.addAndGet(offsets.size() - sizeBefore);
-            if (offsets.isEmpty()) {
-                topics.remove(deleted.topic());
-                onRemoved(deleted.topic(), offsets);
-            }
-        }
-        if (topics.isEmpty()) {
-            removeGroup(command.group());
         }
     }
 
     private void removeTopic(@Nullable String topic) {
-        if (topic == null) {
-            return;
-        }
-        for (var offsets : byTopic.of(topic)) {
-            beforeChange(offsets.group());
-            var topics = groups.get(offsets.group());
-            topics.remove(topic);
-            onRemoved(topic, offsets);
-            if (topics.isEmpty()) {
-                removeGroup(offsets.group());
-            }
+        if (topic != null) {
+            offsetsFor(topic).forEach(offsets -> beforeChange(offsets.group()));
+            current.removeTopic(topic);
+            expired.removeTopic(topic);
         }
     }
 
     /// Stores offsets without a commit, such as those of a snapshot.
     public void restore(String group, String topic, Uuid topicId, CommittedOffsetRows rows) {
         beforeChange(group);
-        put(getOrCreateOffsets(group, topic, topicId), rows, Integer.MAX_VALUE);
+        put(group, topic, topicId, rows, Integer.MAX_VALUE);
     }
 
     public OffsetHistory history() {
         return history;
     }
 
-    /// Returns a group's offsets by topic, or an empty map.
-    Map<String, PartitionOffsets> topics(String group) {
-        var topics = groups.get(group);
-        return topics == null ? Map.of() : topics;
+    /// Returns the index of the current offsets, and then that of the expired ones.
+    List<OffsetIndex> indexes() {
+        return List.of(current, expired);
     }
 
     boolean hasOffsetsFor(String topic) {
-        return byTopic.contains(topic);
+        return current.hasOffsetsFor(topic) || expired.hasOffsetsFor(topic);
     }
 
-    /// Returns the offsets of all groups for a topic, in no particular order.
+    /// Returns the offsets of all groups for a topic. The expired ones come last.
     List<PartitionOffsets> offsetsFor(String topic) {
-        return byTopic.of(topic);
+        var all = new ArrayList<>(current.offsetsFor(topic));
+        all.addAll(expired.offsetsFor(topic));
+        return all;
     }
 }

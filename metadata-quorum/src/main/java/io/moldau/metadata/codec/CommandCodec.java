@@ -118,6 +118,16 @@ public final class CommandCodec {
             case CommitBlock(var block) ->
                     proto.setCommitBlock(UnsafeByteOperations.unsafeWrap(block.bytes()));
             case DeleteOffsets delete -> proto.setDeleteOffsets(encode(delete));
+            case MetadataCommand.ExpireOffsets(
+                            var group,
+                            var topics,
+                            var removesGroup,
+                            var epoch) ->
+                    proto.getExpireOffsetsBuilder()
+                            .setOffsets(encode(new DeleteOffsets(group, topics, epoch)))
+                            .setRemovesGroup(removesGroup);
+            case MetadataCommand.DropExpiredOffsets(var groups) ->
+                    proto.getDropExpiredOffsetsBuilder().addAllGroups(groups);
             case SaveGroup(var group, var coordinatorEpoch) ->
                     proto.getSaveGroupBuilder()
                             .setGroup(toProto(group))
@@ -217,6 +227,17 @@ public final class CommandCodec {
             case COMMIT_BLOCK ->
                     new CommitBlock(new OffsetBlock(proto.getCommitBlock().toByteArray()));
             case DELETE_OFFSETS -> decode(proto.getDeleteOffsets());
+            case EXPIRE_OFFSETS -> {
+                var offsets = decode(proto.getExpireOffsets().getOffsets());
+                yield new MetadataCommand.ExpireOffsets(
+                        offsets.group(),
+                        offsets.topics(),
+                        proto.getExpireOffsets().getRemovesGroup(),
+                        offsets.coordinatorEpoch());
+            }
+            case DROP_EXPIRED_OFFSETS ->
+                    new MetadataCommand.DropExpiredOffsets(
+                            List.copyOf(proto.getDropExpiredOffsets().getGroupsList()));
             case SAVE_GROUP ->
                     new SaveGroup(
                             fromProto(proto.getSaveGroup().getGroup()),

@@ -8,6 +8,7 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.ExpireOffsets;
 import io.moldau.metadata.MetadataCommand.RecordRebalance;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.OffsetBlock;
@@ -77,6 +78,12 @@ public final class GroupDecisions {
                                 .rebalances(log -> log.with(command.group(), List.of()))
                                 .build()
                         : after);
+    }
+
+    public static Decision expire(ExpireOffsets command, ClusterImage image) {
+        return command.removesGroup()
+                ? delete(new DeleteGroup(command.group(), command.coordinatorEpoch()), image)
+                : done(image);
     }
 
     public static Decision record(RecordRebalance command, ClusterImage image) {

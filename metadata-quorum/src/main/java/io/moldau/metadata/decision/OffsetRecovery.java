@@ -76,10 +76,11 @@ public final class OffsetRecovery {
     /// @param rejoining the other nodes that still have their records
     public static Result recover(
             ClusterRecovery.Result recovered,
-            CommittedOffsets offsets,
+            CommittedOffsets committedOffsets,
             int nodeId,
             Set<Integer> rejoining,
             LocalLogs logs) {
+        var offsets = committedOffsets.withExpired();
         var recovery = new OffsetRecovery(recovered, nodeId, rejoining);
         recovery.highestOffsets(offsets)
                 .forEach((partition, highest) -> recovery.findEnd(partition, highest, logs));

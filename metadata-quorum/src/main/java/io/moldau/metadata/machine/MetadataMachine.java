@@ -111,6 +111,8 @@ public final class MetadataMachine {
             case CommitOffsets commit -> GroupDecisions.commit(commit.toBlock(), image);
             case CommitBlock(var block) -> GroupDecisions.commit(block, image);
             case DeleteOffsets delete -> GroupDecisions.delete(delete, image);
+            case MetadataCommand.ExpireOffsets expire -> GroupDecisions.expire(expire, image);
+            case MetadataCommand.DropExpiredOffsets _ -> Decision.done(image);
             case SaveGroup save -> GroupDecisions.save(save, image);
             case MetadataCommand.RecordRebalance record -> GroupDecisions.record(record, image);
             case DeleteGroup delete -> GroupDecisions.delete(delete, image);

@@ -64,6 +64,7 @@ public enum RequiredRole {
                     MetadataCommand.SetImpairments _,
                     MetadataCommand.EndComparisons _,
                     MetadataCommand.RequireFeatureLevel _,
+                    MetadataCommand.DropExpiredOffsets _,
                     MetadataCommand.RemoveExpiredTokens _ ->
                     CONTROLLER;
             case MetadataCommand.LoadRestoredMetadata _ -> FIRST_BROKER;

@@ -5,12 +5,14 @@ import static io.moldau.metadata.Images.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.CommittedOffsetRows;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.PartitionCommit;
 import io.moldau.metadata.PartitionImage;
@@ -122,6 +124,22 @@ class ClusterRecoveryTest {
 
     private static GroupOffset offset(String group, int partition, long offset, long newOffset) {
         return new GroupOffset(group, new TopicPartition("t", partition), offset, newOffset);
+    }
+
+    @Test
+    void anExpiredOffsetIsLoweredAndStaysExpired() {
+        var image = cluster("t");
+        var offsets = new OffsetTable();
+        var expired = new OffsetAndMetadata(10, 0, "", 0, OffsetAndMetadata.EXPIRED, id(1));
+        offsets.restore("g", "t", id(1), CommittedOffsetRows.of(0, expired));
+
+        OffsetRecovery.recover(
+                        recover(image), offsets, 1, Set.of(), (_, _, _) -> OptionalLong.of(4))
+                .commits()
+                .forEach(commit -> offsets.apply(commit, image));
+
+        assertThat(offsets.expired().get("g", "t", 0).offset()).isEqualTo(4);
+        assertThat(offsets.groups()).isEmpty();
     }
 
     @Test

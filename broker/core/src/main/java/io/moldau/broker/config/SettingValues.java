@@ -20,6 +20,11 @@ public class SettingValues {
         this.values = TypedSettings.valuesIn(layers);
     }
 
+    /// Returns true if any source sets the setting, even to its default.
+    public final boolean isSet(Setting setting) {
+        return values.containsKey(setting.name());
+    }
+
     /// Returns a setting of any integer type as an `int`.
     public final int getInt(Setting setting) {
         return Math.toIntExact(getLong(setting));

@@ -118,7 +118,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                                         ownership,
                                         store,
                                         types,
-                                        () -> this.settings.offsetsRetentionMs(),
+                                        () -> this.settings,
                                         monotonicClockMs,
                                         clock::wallMs))
                         .toList();

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param maxSize the maximum number of members of a classic group
 /// @param offsetsRetentionMs how long the offsets of an empty group are retained
+/// @param keepsExpiredOffsets false if offsets are deleted when they expire
 /// @param maxBytes the maximum size of the member metadata and assignments of a classic group
 /// @param consumers the defaults for consumer groups, which group configs can override
 public record GroupCoordinatorSettings(
@@ -22,6 +23,7 @@ public record GroupCoordinatorSettings(
         int maxSize,
         int offsetMetadataMaxBytes,
         long offsetsRetentionMs,
+        boolean keepsExpiredOffsets,
         long offsetsRetentionCheckIntervalMs,
         ConsumerGroupSettings consumers,
         int maxBytes) {
@@ -36,6 +38,7 @@ public record GroupCoordinatorSettings(
                 Integer.MAX_VALUE,
                 4_096,
                 TimeUnit.DAYS.toMillis(7),
+                true,
                 600_000,
                 ConsumerGroupSettings.defaults(),
                 DEFAULT_MAX_BYTES);
@@ -49,6 +52,7 @@ public record GroupCoordinatorSettings(
                 config.getInt(GroupSettings.MAX_SIZE),
                 config.getInt(GroupSettings.OFFSET_METADATA_MAX_BYTES),
                 TimeUnit.MINUTES.toMillis(config.getLong(GroupSettings.OFFSETS_RETENTION_MINUTES)),
+                !config.isSet(GroupSettings.OFFSETS_RETENTION_MINUTES),
                 config.getLong(GroupSettings.OFFSETS_RETENTION_CHECK_INTERVAL_MS),
                 new ConsumerGroupSettings(
                         config.getInt(GroupSettings.CONSUMER_SESSION_TIMEOUT_MS),
@@ -74,6 +78,7 @@ public record GroupCoordinatorSettings(
                 maxSize,
                 offsetMetadataMaxBytes,
                 offsetsRetentionMs,
+                keepsExpiredOffsets,
                 offsetsRetentionCheckIntervalMs,
                 consumers,
                 Math.max(maxBytes, Math.min(bytes, ClassicGroupSettings.LARGEST_MAX_BYTES)));

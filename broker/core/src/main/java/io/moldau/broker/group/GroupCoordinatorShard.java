@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.protocol.Errors;
@@ -39,7 +40,7 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
             CoordinatorOwnership ownership,
             MetadataStore store,
             GroupTypes types,
-            LongSupplier offsetsRetentionMs,
+            Supplier<GroupCoordinatorSettings> settings,
             LongSupplier nowMs,
             LongSupplier wallMs) {
         this.executor = executor;
@@ -50,7 +51,7 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
         this.context =
                 new GroupContext(
                         runtime, commandWriter, stateWriter, recorder, store, types, nowMs);
-        this.offsetProcessor = new GroupOffsetProcessor(context, ownership, offsetsRetentionMs);
+        this.offsetProcessor = new GroupOffsetProcessor(context, ownership, settings);
     }
 
     /// May be called from any thread.
@@ -94,7 +95,7 @@ final class GroupCoordinatorShard implements CoordinatorStateMachine<GroupEntry>
 
     CompletableFuture<Errors> delete(String groupId) {
         var entry = runtime.get(groupId);
-        if (!context.exists(entry)) {
+        if (!context.hasStateToDelete(entry)) {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(Errors.GROUP_ID_NOT_FOUND);
         }

@@ -8,9 +8,11 @@ import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.GroupEntry;
 import io.moldau.broker.group.common.HeartbeatGroup;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
+import io.moldau.metadata.MetadataCommand.ExpireOffsets;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
@@ -22,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,16 +39,18 @@ final class GroupOffsetProcessor {
     private final CommandWriter<GroupEntry> commandWriter;
     private final CoordinatorOwnership ownership;
     private final MetadataStore store;
-    private final LongSupplier retentionMs;
+    private final Supplier<GroupCoordinatorSettings> settings;
 
     GroupOffsetProcessor(
-            GroupContext context, CoordinatorOwnership ownership, LongSupplier retentionMs) {
+            GroupContext context,
+            CoordinatorOwnership ownership,
+            Supplier<GroupCoordinatorSettings> settings) {
         this.context = context;
         this.runtime = context.runtime();
         this.commandWriter = context.commandWriter();
         this.ownership = ownership;
         this.store = context.store();
-        this.retentionMs = retentionMs;
+        this.settings = settings;
     }
 
     /// Validates and submits an offset commit.
@@ -133,7 +137,7 @@ final class GroupOffsetProcessor {
     CompletableFuture<Map<String, Errors>> delete(String groupId, List<TopicPartitions> topics) {
         var entry = runtime.get(groupId);
         var error =
-                context.exists(entry)
+                context.hasStateToDelete(entry)
                         ? entry.group().validateOffsetDelete()
                         : Errors.GROUP_ID_NOT_FOUND;
         if (error != Errors.NONE) {
@@ -162,7 +166,7 @@ final class GroupOffsetProcessor {
                                 : errors);
     }
 
-    /// Deletes expired offsets, and deletes an empty group that has no offsets left.
+    /// Expires the offsets that are due, and removes an empty group that has no others.
     void expire(String groupId, long wallMs) {
         if (!ownership.owns(groupId)) {
             return;
@@ -183,23 +187,32 @@ final class GroupOffsetProcessor {
                         pending.contains(
                                 new PartitionId(
                                         offset.getValue().topicId(), offset.getKey().partition())));
-        var expired = OffsetExpiry.expired(entry.group(), stable, retentionMs.getAsLong(), wallMs);
+        var current = settings.get();
+        var expired =
+                OffsetExpiry.expired(entry.group(), stable, current.offsetsRetentionMs(), wallMs);
+        boolean keepsOffsets =
+                current.keepsExpiredOffsets()
+                        && store.image().supports(FeatureLevel.DURABLE_WRITES);
         int count = expired.stream().mapToInt(topic -> topic.partitions().size()).sum();
         if (count == committed.size()
                 && pending.isEmpty()
                 && entry.group().isIdle()
                 && entry.group().expires()
                 && context.exists(entry)) {
-            CommandWriter.logFailure(entry, context.stateWriter().delete(entry));
+            var writer = context.stateWriter();
+            CommandWriter.logFailure(
+                    entry, keepsOffsets ? writer.expire(entry) : writer.delete(entry));
             LOGGER.atInfo()
                     .addKeyValue("group", groupId)
                     .addKeyValue("offsets", count)
                     .log("group expired");
         } else if (count > 0) {
-            CommandWriter.logFailure(
-                    entry,
-                    commandWriter.submit(
-                            entry, new DeleteOffsets(groupId, expired, entry.coordinatorEpoch())));
+            int epoch = entry.coordinatorEpoch();
+            MetadataCommand command =
+                    keepsOffsets
+                            ? new ExpireOffsets(groupId, expired, false, epoch)
+                            : new DeleteOffsets(groupId, expired, epoch);
+            CommandWriter.logFailure(entry, commandWriter.submit(entry, command));
             LOGGER.atInfo()
                     .addKeyValue("group", groupId)
                     .addKeyValue("offsets", count)

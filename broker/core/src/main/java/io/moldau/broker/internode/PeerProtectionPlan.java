@@ -12,6 +12,7 @@ import io.moldau.peer.PeerSecret;
 import io.moldau.peer.PeerSslEngineFactory;
 import io.moldau.peer.PeerTls;
 import io.moldau.proto.admin.AdminNodesGrpc;
+import io.moldau.proto.logstarts.LogStartsGrpc;
 import io.moldau.proto.replication.ReplicationGrpc;
 import io.moldau.proto.share.SharePartitionsGrpc;
 import java.io.UncheckedIOException;
@@ -182,6 +183,7 @@ public final class PeerProtectionPlan {
                 Set.of(
                         ReplicationGrpc.SERVICE_NAME,
                         SharePartitionsGrpc.SERVICE_NAME,
+                        LogStartsGrpc.SERVICE_NAME,
                         AdminNodesGrpc.SERVICE_NAME));
     }
 }

@@ -82,6 +82,7 @@ class GroupCoordinatorTest {
                         10,
                         4_096,
                         WEEK_MS,
+                        true,
                         WEEK_MS,
                         ConsumerGroupSettings.defaults(),
                         GroupCoordinatorSettings.defaults().maxBytes());

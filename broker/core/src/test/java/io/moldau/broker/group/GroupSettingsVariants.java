@@ -15,6 +15,7 @@ public final class GroupSettingsVariants {
                 base.maxSize(),
                 base.offsetMetadataMaxBytes(),
                 base.offsetsRetentionMs(),
+                base.keepsExpiredOffsets(),
                 base.offsetsRetentionCheckIntervalMs(),
                 base.consumers(),
                 base.maxBytes());
@@ -29,6 +30,7 @@ public final class GroupSettingsVariants {
                 base.maxSize(),
                 base.offsetMetadataMaxBytes(),
                 base.offsetsRetentionMs(),
+                base.keepsExpiredOffsets(),
                 base.offsetsRetentionCheckIntervalMs(),
                 changed,
                 base.maxBytes());
@@ -42,6 +44,7 @@ public final class GroupSettingsVariants {
                 members,
                 base.offsetMetadataMaxBytes(),
                 base.offsetsRetentionMs(),
+                base.keepsExpiredOffsets(),
                 base.offsetsRetentionCheckIntervalMs(),
                 base.consumers(),
                 base.maxBytes());

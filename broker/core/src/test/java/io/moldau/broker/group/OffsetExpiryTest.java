@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.deadletter.DeadLetter;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.ExpireOffsets;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
@@ -44,6 +45,9 @@ class OffsetExpiryTest {
         assertThat(before).hasSize(1);
         assertThat(store.offsets().all("orders")).isEmpty();
         assertThat(store.image().group("orders")).isNull();
+        assertThat(store.applied())
+                .as("below the feature level")
+                .noneMatch(ExpireOffsets.class::isInstance);
     }
 
     @Test
@@ -130,6 +134,7 @@ class OffsetExpiryTest {
     @Test
     void offsetsOfAnUnsubscribedTopicExpire() {
         // given
+        store.apply(new RaiseFeatureLevel("", FeatureLevel.NEWEST));
         var other = store.withTopic("u", 1);
         var joined = resultOf(client().join("orders", 10_000));
         resultOf(client().sync("orders", joined));
@@ -151,6 +156,24 @@ class OffsetExpiryTest {
         // then
         assertThat(store.offsets().all("orders")).hasSize(1);
         assertThat(store.offsets().get("orders", "t", 0).offset()).isEqualTo(42);
+        assertThat(store.offsets().expired().get("orders", "u", 0).offset()).isEqualTo(7);
+    }
+
+    @Test
+    void aRetriedExpiryOfAGroupKeepsItsOffsets() {
+        // given
+        store.apply(new RaiseFeatureLevel("", FeatureLevel.NEWEST));
+        resultOf(client().commit("simple", 42, -1, "", -1));
+        store.hold();
+        expire(WEEK_MS + 60_000);
+
+        // when
+        store.dropInFlight();
+        store.release();
+
+        // then
+        await().until(() -> store.offsets().groups().isEmpty());
+        assertThat(store.offsets().expired().get("simple", "t", 0).offset()).isEqualTo(42);
     }
 
     /// Classic bug 15, KAFKA-13636: offsets expired during a rebalance, when the group appeared to

@@ -103,7 +103,12 @@ class LinearWorkTest {
 
         var response =
                 handle(
-                        authorized(new OffsetFetchHandler(groups, fixture.store), true),
+                        authorized(
+                                new OffsetFetchHandler(
+                                        groups,
+                                        fixture.store,
+                                        _ -> CompletableFuture.completedFuture(Map.of())),
+                                true),
                         new OffsetFetchRequestData().setGroups(requested));
 
         assertThat(response.groups())

@@ -4,6 +4,7 @@ import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.admin.resource.LimitProblems;
 import io.moldau.broker.admin.resource.ProblemSource;
+import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.group.GroupHandlers;
@@ -18,6 +19,7 @@ import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.streams.StreamsGroupSettings;
+import io.moldau.broker.limits.ExpiredOffsetsEvictor;
 import io.moldau.broker.limits.MetadataMemory;
 import io.moldau.broker.metrics.GroupMetrics;
 import io.moldau.broker.metrics.MetricSource;
@@ -43,6 +45,7 @@ record CoordinatorSubsystem(
         ReplicaManager replicaManager,
         GroupCoordinator groups,
         TransactionCoordinator transactions,
+        LogStartPeers logStarts,
         Shard shard)
         implements Subsystem {
 
@@ -64,8 +67,25 @@ record CoordinatorSubsystem(
         long tokenCheckMs = node.config().getLong(TokenSettings.EXPIRY_CHECK_INTERVAL_MS);
         shards.all().getFirst().repeat(() -> tokenCheckMs, tokens::removeExpired);
         shards.all().getFirst().repeat(() -> MetadataMemory.TICK_MS, node.metadataMemory()::tick);
+        var evictor =
+                new ExpiredOffsetsEvictor(
+                        node.quorum(),
+                        settings::current,
+                        node.metadataMemory(),
+                        Futures.BACKGROUND_EXECUTOR,
+                        node.clock());
+        shards.all()
+                .getFirst()
+                .repeat(
+                        () -> MetadataMemory.TICK_MS,
+                        () -> node.quorum().controllerRole().ifPresent(evictor::tick));
         return new CoordinatorSubsystem(
-                node, replicaManager, groups, transactions, shards.all().getFirst());
+                node,
+                replicaManager,
+                groups,
+                transactions,
+                new LogStartPeers(replicaManager),
+                shards.all().getFirst());
     }
 
     private static GroupCoordinator openGroups(NodeContext node, Shards shards) {
@@ -102,6 +122,11 @@ record CoordinatorSubsystem(
     }
 
     @Override
+    public void connect(PeerLink link) {
+        logStarts.connect(link);
+    }
+
+    @Override
     public void start() {
         node.metadataMemory().tick();
         rebalances().start();
@@ -113,7 +138,8 @@ record CoordinatorSubsystem(
     public List<RequestHandler<?, ?>> handlers(
             HandlerDependencies shared, AuthorizationSetup access) {
         var handlers =
-                new ArrayList<>(GroupHandlers.create(shared, groups, access::topicAuthorizer));
+                new ArrayList<>(
+                        GroupHandlers.create(shared, groups, logStarts, access::topicAuthorizer));
         handlers.addAll(TransactionHandlers.create(shared, transactions, groups, replicaManager));
         return handlers;
     }

@@ -15,6 +15,7 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.MetadataCommand.ExpireOffsets;
 import io.moldau.metadata.MetadataCommand.SaveGroup;
 import io.moldau.metadata.Outcome;
 import java.util.LinkedHashMap;
@@ -83,6 +84,15 @@ final class GroupInvariantChecker implements CommandListener {
             checkEmpty(group, before);
             histories.get(group).deleteAll();
             histories.get(group).owners.clear();
+        } else if (command
+                instanceof ExpireOffsets(var group, var topics, var removes, var epoch)) {
+            // The checks read only the current offsets, for which an expiry is a deletion.
+            onCommandCommitted(
+                    removes
+                            ? new DeleteGroup(group, epoch)
+                            : new DeleteOffsets(group, topics, epoch),
+                    outcome,
+                    before);
         } else if (command instanceof DeleteTopic(var topic)
                 && Scenario.TOPIC.equals(before.topicName(topic))) {
             histories.values().forEach(CommitHistory::deleteAll);

@@ -118,6 +118,7 @@ public final class SimGroups {
                 Integer.MAX_VALUE,
                 4_096,
                 expires ? random.between(100, 1_000) : TimeUnit.DAYS.toMillis(7),
+                scenario.seed() % 2 == 0,
                 expires ? random.between(50, 300) : TimeUnit.MINUTES.toMillis(10),
                 new ConsumerGroupSettings(
                         consumerTimeouts.sessionTimeoutMs(),

@@ -36,6 +36,7 @@ class SimGroupCoordinatorTest {
                         Integer.MAX_VALUE,
                         4_096,
                         60_000,
+                        true,
                         60_000,
                         ConsumerGroupSettings.defaults(),
                         GroupCoordinatorSettings.defaults().maxBytes());

@@ -278,7 +278,7 @@ public final class ContentPlanner {
     private void continueAfterCommittedOffsets(
             TopicContent content, RestoredPartition.Builder partition, PlannedLog.Builder log) {
         var name = new TopicPartition(log.getTopic(), log.getPartition());
-        var offsets = content.backup().metadata().offsets();
+        var offsets = content.backup().metadata().offsets().withExpired();
         long end =
                 offsets.groups().stream()
                         .map(group -> offsets.all(group).get(name))

@@ -57,13 +57,14 @@ final class RestoredMetadata {
 
     /// Returns the entries in parts that fit into a command. A user that `target` has is kept.
     ///
-    /// @param nowMs the commit time of all offsets, so that none expires before its group returns
+    /// @param nowMs the commit time of the current offsets, so that none expires before its group
+    ///   returns
     static List<List<ImportEntry>> chunks(StoredBackup backup, ClusterImage target, long nowMs) {
         var restored = new RestoredMetadata(backup.metadata().image(), target);
         restored.addSettings();
         restored.addAccess();
         restored.addShareGroups();
-        restored.addOffsets(backup.metadata().offsets(), nowMs);
+        restored.addOffsets(backup.metadata().offsets().withExpired(), nowMs);
         return restored.chunks;
     }
 
@@ -122,6 +123,16 @@ final class RestoredMetadata {
         }
     }
 
+    private static OffsetAndMetadata renewed(OffsetAndMetadata old, long nowMs) {
+        return new OffsetAndMetadata(
+                old.offset(),
+                old.leaderEpoch(),
+                old.metadata(),
+                nowMs,
+                old.isCopied() ? OffsetAndMetadata.COPIED : -1,
+                old.topicId());
+    }
+
     private void addOffsets(CommittedOffsets offsets, long nowMs) {
         for (var group : new TreeSet<>(offsets.groups())) {
             var byTopic = new TreeMap<String, SortedMap<Integer, OffsetAndMetadata>>();
@@ -130,13 +141,7 @@ final class RestoredMetadata {
                             byTopic.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
                                     .put(
                                             partition.partition(),
-                                            new OffsetAndMetadata(
-                                                    old.offset(),
-                                                    old.leaderEpoch(),
-                                                    old.metadata(),
-                                                    nowMs,
-                                                    old.isCopied() ? OffsetAndMetadata.COPIED : -1,
-                                                    old.topicId())));
+                                            old.isExpired() ? old : renewed(old, nowMs)));
             byTopic.forEach((topic, all) ->
                     all.entrySet().stream()
                             .gather(Gatherers.windowFixed(OFFSETS_PER_ENTRY))

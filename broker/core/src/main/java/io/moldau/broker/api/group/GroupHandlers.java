@@ -16,6 +16,7 @@ public final class GroupHandlers {
     public static List<RequestHandler<?, ?>> create(
             HandlerDependencies node,
             GroupCoordinator groups,
+            LogStartLookup logStarts,
             Function<RequestContext, TopicAuthorizer> topicAuthorizers) {
         var store = node.store();
         boolean hasConsumerProtocol =
@@ -39,7 +40,7 @@ public final class GroupHandlers {
                         store,
                         () -> node.config().getInt(GroupSettings.OFFSET_METADATA_MAX_BYTES),
                         node.clock()),
-                new OffsetFetchHandler(groups, store),
+                new OffsetFetchHandler(groups, store, logStarts),
                 new OffsetDeleteHandler(groups, store),
                 new ListGroupsHandler(groups),
                 new DescribeGroupsHandler(groups),

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// current. Otherwise a node that was paused while another took over could return stale offsets,
 /// and consumers would rewind.
 ///
+/// A request that names its partitions also finds [expired offsets][ExpiredPositions].
+///
 /// - v2: a null topic list means all topics
 /// - v5: the leader epoch of the last consumed record (KIP-320)
 /// - v6: flexible versions
@@ -43,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /// - v9: the member id and epoch of the consumer protocol (KIP-848), which are validated first;
 ///   classic groups ignore them
 /// - v10: topic ids replace names (KIP-848)
-public record OffsetFetchHandler(GroupCoordinator groups, MetadataStore store)
+public record OffsetFetchHandler(
+        GroupCoordinator groups, MetadataStore store, LogStartLookup logStarts)
         implements RequestHandler<OffsetFetchRequestData, OffsetFetchResponseData> {
     private static final short GROUPS_VERSION = 8;
     private static final short TOPIC_ID_VERSION = 10;
@@ -101,42 +105,44 @@ public record OffsetFetchHandler(GroupCoordinator groups, MetadataStore store)
             RequestContext context, OffsetFetchRequestData request) {
         var barrier = store.barrier();
         if (barrier.isDone() && !barrier.isCompletedExceptionally()) {
-            return CompletableFuture.completedFuture(readOffsets(context, request));
+            return readOffsets(context, request);
         }
         // Respond on the event loop, not on the thread that applies metadata. If the barrier fails,
         // NOT_COORDINATOR makes the client rediscover the coordinator.
-        return barrier.handleAsync(
-                (_, failure) ->
-                        failure == null
-                                ? readOffsets(context, request)
-                                : errorResponse(request, Errors.NOT_COORDINATOR, ""),
-                context.connection().requestExecutor());
+        return barrier.handle((_, failure) -> failure == null)
+                .thenComposeAsync(
+                        isCurrent ->
+                                isCurrent ? readOffsets(context, request) : notCoordinator(request),
+                        context.connection().requestExecutor());
     }
 
-    private OffsetFetchResponseData readOffsets(
+    private CompletableFuture<OffsetFetchResponseData> notCoordinator(
+            OffsetFetchRequestData request) {
+        return CompletableFuture.completedFuture(
+                errorResponse(request, Errors.NOT_COORDINATOR, ""));
+    }
+
+    private CompletableFuture<OffsetFetchResponseData> readOffsets(
             RequestContext context, OffsetFetchRequestData request) {
         boolean byId = context.apiVersion() >= TOPIC_ID_VERSION;
-        var response = new OffsetFetchResponseData();
-        if (context.apiVersion() >= GROUPS_VERSION) {
-            request.groups()
-                    .forEach(group ->
-                            response.groups()
-                                    .add(
-                                            readOffsets(
-                                                    group,
-                                                    byId,
-                                                    unstable(request, group.groupId()))));
-        } else if (!groups.coordinates(request.groupId())) {
-            return errorResponse(request, Errors.NOT_COORDINATOR, "");
-        } else {
-            response.setTopics(
-                    toLegacyFormat(
-                            readOffsets(
-                                    toBatchedFormat(request),
-                                    false,
-                                    unstable(request, request.groupId()))));
+        boolean isBatched = context.apiVersion() >= GROUPS_VERSION;
+        var expired = new ExpiredPositions();
+        var results = new ArrayList<OffsetFetchResponseGroup>();
+        for (var group : isBatched ? request.groups() : List.of(toBatchedFormat(request))) {
+            results.add(readOffsets(group, byId, unstable(request, group.groupId()), expired));
         }
-        return response;
+        return expired.raiseToLogStarts(logStarts)
+                .thenApply(_ ->
+                        isBatched
+                                ? new OffsetFetchResponseData().setGroups(results)
+                                : legacyResponse(request, results.getFirst()));
+    }
+
+    private static OffsetFetchResponseData legacyResponse(
+            OffsetFetchRequestData request, OffsetFetchResponseGroup group) {
+        return group.errorCode() == Errors.NONE.code()
+                ? new OffsetFetchResponseData().setTopics(toLegacyFormat(group))
+                : legacyErrorResponse(request, Errors.forCode(group.errorCode()));
     }
 
     private Set<PartitionId> unstable(OffsetFetchRequestData request, String group) {
@@ -146,27 +152,29 @@ public record OffsetFetchHandler(GroupCoordinator groups, MetadataStore store)
     }
 
     private OffsetFetchResponseGroup readOffsets(
-            OffsetFetchRequestGroup group, boolean byId, Set<PartitionId> unstable) {
+            OffsetFetchRequestGroup group,
+            boolean byId,
+            Set<PartitionId> unstable,
+            ExpiredPositions expired) {
+        var result = new OffsetFetchResponseGroup().setGroupId(group.groupId());
         if (!groups.coordinates(group.groupId())) {
-            return new OffsetFetchResponseGroup()
-                    .setGroupId(group.groupId())
-                    .setErrorCode(Errors.NOT_COORDINATOR.code());
+            return result.setErrorCode(Errors.NOT_COORDINATOR.code());
         }
-        return new OffsetFetchResponseGroup()
-                .setGroupId(group.groupId())
-                .setTopics(
-                        group.topics() == null
-                                ? allOffsets(group.groupId(), unstable)
-                                : group.topics().stream()
-                                        .map(topic ->
-                                                topicOffsets(
-                                                        group.groupId(), topic, byId, unstable))
-                                        .toList());
+        if (group.topics() == null) {
+            return result.setTopics(allOffsets(group.groupId(), unstable));
+        }
+        for (var topic : group.topics()) {
+            result.topics().add(topicOffsets(result, topic, byId, unstable, expired));
+        }
+        return result;
     }
 
+    /// Monitoring tools send this request for each listed group, and would report a growing lag for
+    /// an expired offset. So those are returned only for a group that has no others.
     private List<OffsetFetchResponseTopics> allOffsets(String group, Set<PartitionId> unstable) {
         Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
-        store.offsets()
+        var offsets = store.offsets();
+        (offsets.contains(group) ? offsets : offsets.withExpired())
                 .all(group)
                 .forEach((partition, offset) ->
                         topics.computeIfAbsent(
@@ -186,7 +194,12 @@ public record OffsetFetchHandler(GroupCoordinator groups, MetadataStore store)
     }
 
     private OffsetFetchResponseTopics topicOffsets(
-            String group, OffsetFetchRequestTopics topic, boolean byId, Set<PartitionId> unstable) {
+            OffsetFetchResponseGroup group,
+            OffsetFetchRequestTopics topic,
+            boolean byId,
+            Set<PartitionId> unstable,
+            ExpiredPositions expired) {
+        var offsets = store.offsets().withExpired();
         var image = store.image();
         var found = byId ? image.topic(topic.topicId()) : image.topic(topic.name());
         var name = byId ? (found == null ? null : found.name()) : topic.name();
@@ -197,9 +210,13 @@ public record OffsetFetchHandler(GroupCoordinator groups, MetadataStore store)
                 partitions.add(noOffset(partition).setErrorCode(Errors.UNKNOWN_TOPIC_ID.code()));
                 continue;
             }
-            var offset = store.offsets().get(group, name, partition);
+            var offset = offsets.get(group.groupId(), name, partition);
             var topicId = found == null ? Uuid.ZERO_UUID : found.id();
-            partitions.add(committed(partition, topicId, offset, unstable));
+            var result = committed(partition, topicId, offset, unstable);
+            if (offset != null && offset.isExpired()) {
+                expired.add(group, new TopicPartition(name, partition), result);
+            }
+            partitions.add(result);
         }
         return new OffsetFetchResponseTopics()
                 .setName(topic.name())

@@ -113,7 +113,9 @@ public final class GroupSettings {
                             "How long committed offsets are retained after their group"
                                     + " becomes empty. With manual assignment, and for topics"
                                     + " that no member subscribes to, the period starts at the"
-                                    + " commit.")
+                                    + " commit. If this is set, expired offsets are deleted."
+                                    + " Otherwise they only leave lists and metrics, and a"
+                                    + " consumer that returns continues from them.")
                     .withValidator(Range.atLeast(1));
     public static final Setting COORDINATOR_THREADS =
             ofInt(

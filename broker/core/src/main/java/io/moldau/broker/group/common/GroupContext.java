@@ -40,4 +40,9 @@ public record GroupContext(
                 || store.image().transactions().hasPendingOffsets(groupId)
                 || store.offsets().contains(groupId);
     }
+
+    /// Returns true if the group exists, or has left expired offsets.
+    public boolean hasStateToDelete(GroupEntry entry) {
+        return exists(entry) || store.offsets().expired().contains(entry.id());
+    }
 }

@@ -6,6 +6,10 @@ import org.apache.kafka.common.errors.NotCoordinatorException;
 /// A group that is loaded in its coordinator shard. Each group type has a subclass, which saves the
 /// group's changes and sends its responses. Must be used on the shard's serial executor.
 public abstract class GroupEntry extends CoordinatorEntry {
+    /// True if the group is dead because it has expired. A retry of its removal must not delete its
+    /// offsets either.
+    boolean leavesOffsets;
+
     protected GroupEntry(int coordinatorEpoch) {
         super(coordinatorEpoch);
     }

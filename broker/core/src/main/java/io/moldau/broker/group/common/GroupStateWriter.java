@@ -4,7 +4,9 @@ import io.moldau.broker.coordinator.CommandWriter;
 import io.moldau.broker.coordinator.CoordinatorRuntime;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
+import io.moldau.metadata.MetadataCommand.ExpireOffsets;
 import io.moldau.metadata.Outcome;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -33,11 +35,21 @@ public record GroupStateWriter(
 
     /// Deletes the group and its offsets, unless it has members.
     public CompletableFuture<Errors> delete(GroupEntry entry) {
+        return remove(entry, false);
+    }
+
+    /// Like [#delete], but the offsets stay as expired ones.
+    public CompletableFuture<Errors> expire(GroupEntry entry) {
+        return remove(entry, true);
+    }
+
+    private CompletableFuture<Errors> remove(GroupEntry entry, boolean leavesOffsets) {
         var error = entry.group().delete();
         if (error != Errors.NONE) {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(error);
         }
+        entry.leavesOffsets = leavesOffsets;
         return submitDelete(entry)
                 .thenApply(outcome ->
                         outcome instanceof Outcome.Rejected(var rejection, _)
@@ -46,7 +58,10 @@ public record GroupStateWriter(
     }
 
     private CompletableFuture<Outcome> submitDelete(GroupEntry entry) {
-        var command = new DeleteGroup(entry.id(), entry.coordinatorEpoch());
+        MetadataCommand command =
+                entry.leavesOffsets
+                        ? new ExpireOffsets(entry.id(), List.of(), true, entry.coordinatorEpoch())
+                        : new DeleteGroup(entry.id(), entry.coordinatorEpoch());
         return commandWriter
                 .save(entry, command, () -> retryDelete(entry))
                 .thenApply(outcome -> {

@@ -22,6 +22,7 @@ import io.moldau.metadata.TopicImage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -720,7 +721,8 @@ class GroupHandlersTest {
     }
 
     private OffsetFetchHandler fetch() {
-        return new OffsetFetchHandler(groups, store);
+        return new OffsetFetchHandler(
+                groups, store, _ -> CompletableFuture.completedFuture(Map.of()));
     }
 
     private static JoinGroupRequestData joinRequest(String group, String member, int sessionMs) {

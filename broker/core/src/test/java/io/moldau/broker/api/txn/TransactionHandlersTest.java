@@ -230,7 +230,13 @@ class TransactionHandlersTest {
                                         new OffsetFetchRequestGroup()
                                                 .setGroupId("g")
                                                 .setTopics(List.of(requested))));
-        return call(new OffsetFetchHandler(groups, fixture.store), 9, request)
+        return call(
+                        new OffsetFetchHandler(
+                                groups,
+                                fixture.store,
+                                _ -> CompletableFuture.completedFuture(Map.of())),
+                        9,
+                        request)
                 .groups()
                 .getFirst()
                 .topics()

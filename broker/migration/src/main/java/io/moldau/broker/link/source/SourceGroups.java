@@ -33,6 +33,7 @@ public final class SourceGroups {
     private final Map<String, Map<TopicPartition, OffsetAndMetadata>> committed = new TreeMap<>();
     private final Map<String, Map<TopicPartition, Long>> shareStarts = new TreeMap<>();
     private final Set<String> shareGroups = new TreeSet<>();
+    private final Set<String> listedGroups = new TreeSet<>();
     private final Set<String> active = new TreeSet<>();
     private final Set<GroupGap> gaps = new LinkedHashSet<>();
 
@@ -57,6 +58,7 @@ public final class SourceGroups {
         if (!topics.stream().allMatch(Links::movesToSource)) {
             var listed = GroupList.read(source);
             consumerGroups.addAll(listed.consumerGroups());
+            groups.listedGroups.addAll(listed.consumerGroups());
             shareGroups.addAll(listed.shareGroups());
             groups.active.addAll(listed.activeGroups());
             groups.gaps.addAll(listed.gaps());
@@ -100,6 +102,12 @@ public final class SourceGroups {
     /// Returns the share groups of the topics, including those that have no start offset yet.
     public Set<String> shareGroups() {
         return shareGroups;
+    }
+
+    /// Returns false for a group that the source does not list. A Moldau cluster still returns the
+    /// offsets of such a group if they have expired.
+    public boolean isListed(String group) {
+        return listedGroups.contains(group);
     }
 
     /// Returns the groups with offsets that have members in the source.

@@ -81,6 +81,7 @@ final class OffsetSync {
                                     committed,
                                     here ->
                                             !hasMembers
+                                                    && groups.isListed(group)
                                                     && !local.isFromClient(group, here)
                                                     && here.commitTimestampMs() < renewBeforeMs);
                     if (!changes.isEmpty() && hasMembers) {
