@@ -7,11 +7,13 @@ import io.moldau.log.clean.CleanPlan;
 import io.moldau.log.clean.CleanSource;
 import io.moldau.log.clean.Expiration;
 import io.moldau.log.clean.ProducerLastBatches;
+import io.moldau.log.clean.TombstoneScan;
 import io.moldau.log.layout.ExpiredOffsetFile;
 import io.moldau.log.segment.Segment;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The log's part of compaction: selects the segments to compact and swaps in the cleaned segments.
@@ -31,6 +33,7 @@ public final class LogCleaning {
     private volatile long cleanedUpTo;
     private long expiredUpTo;
     private LogConfig config;
+    private @Nullable TombstoneSchedule tombstones; // Null if the log was never compacted.
     private int generation;
     private boolean logClosed;
 
@@ -53,6 +56,9 @@ public final class LogCleaning {
 
     void reconfigure(LogConfig newConfig) {
         config = newConfig;
+        if (tombstones == null && config.compacts()) {
+            tombstones = new TombstoneSchedule(context.disk(), loaded, bounds, flushes);
+        }
     }
 
     /// Stops compaction because the log is closed.
@@ -138,14 +144,79 @@ public final class LogCleaning {
     void onTruncated(long offset) {
         generation++;
         cleanedUpTo = Math.min(cleanedUpTo, offset);
+        if (tombstones != null) {
+            tombstones.onTruncated(offset);
+        }
+    }
+
+    private boolean isCompactable() {
+        return config.compacts() && !logClosed && !segments.isEmpty();
+    }
+
+    private long dueEnd(long nowMs, long replicatedEnd) {
+        return tombstones == null || !isCompactable()
+                ? TombstoneSchedule.NOT_DUE
+                : tombstones.dueCompactionEnd(config, nowMs, cleanedUpTo, replicatedEnd);
+    }
+
+    /// Returns true if tombstones require a compaction that includes the active segment.
+    boolean needsRoll(long nowMs) {
+        long end = dueEnd(nowMs, 0);
+        return end > 0 && end > segments.last().baseOffset() && segments.last().sizeBytes() > 0;
+    }
+
+    private long dueScanStart(long nowMs, long stableEnd) {
+        return tombstones == null || !isCompactable()
+                ? TombstoneSchedule.NOT_DUE
+                : tombstones.dueScanStart(config, nowMs, stableEnd);
+    }
+
+    public boolean isScanDue(long nowMs, long stableEnd) {
+        return dueScanStart(nowMs, stableEnd) != TombstoneSchedule.NOT_DUE;
+    }
+
+    /// Returns the search for new tombstones, or null if none is due. It must not run at the same
+    /// time as a job.
+    public @Nullable TombstoneScan beginScan(long nowMs, long stableEnd) {
+        long start = dueScanStart(nowMs, stableEnd);
+        if (start == TombstoneSchedule.NOT_DUE) {
+            return null;
+        }
+        int first = segments.count() - 1;
+        while (first > 0 && segments.get(first).baseOffset() > start) {
+            first--;
+        }
+        int position = segments.get(first).positionOf(start);
+        return new TombstoneScan(
+                sources(first, segments.count()), position, stableEnd, generation, nowMs);
+    }
+
+    /// @param tombstoneMs the result of the scan
+    public void finish(TombstoneScan scan, OptionalLong tombstoneMs) {
+        if (tombstones != null && isCurrent(scan)) {
+            tombstones.onScanned(scan, tombstoneMs);
+        }
+    }
+
+    /// Returns false if the log was truncated or has lost a segment of the scan since it began.
+    public boolean isCurrent(TombstoneScan scan) {
+        return scan.generation() == generation
+                && segments.all().contains(scan.sources().getFirst().segment());
+    }
+
+    /// Like [#plan(long, long, long)], if no other replica is known to have any tombstone.
+    public CleanPlan plan(long nowMs, long stableEnd) {
+        return plan(nowMs, stableEnd, 0);
     }
 
     /// Returns the segments that can be compacted now.
     ///
     /// @param stableEnd the last stable offset
-    public CleanPlan plan(long nowMs, long stableEnd) {
+    /// @param replicatedEnd see [#begin]
+    public CleanPlan plan(long nowMs, long stableEnd, long replicatedEnd) {
         var closed = new ArrayList<CleanPlan.Candidate>();
-        if (config.compacts() && !logClosed && hasDirtySegments()) {
+        long dueEnd = dueEnd(nowMs, replicatedEnd);
+        if (isCompactable() && (hasDirtySegments() || dueEnd != TombstoneSchedule.NOT_DUE)) {
             for (int i = 0; i < segments.count() - 1; i++) {
                 var segment = segments.get(i);
                 closed.add(
@@ -164,7 +235,7 @@ public final class LogCleaning {
                         config.minCleanableDirtyRatio(),
                         config.minCompactionLagMs(),
                         config.maxCompactionLagMs());
-        return CleanPlan.of(closed, cleanedUpTo, end, rules, nowMs);
+        return CleanPlan.of(closed, cleanedUpTo, end, dueEnd, rules, nowMs);
     }
 
     private boolean hasDirtySegments() {
@@ -179,13 +250,13 @@ public final class LogCleaning {
     /// @param replicatedEnd the offset from which another replica may still need the tombstones and
     ///   markers of this log
     public @Nullable CleanJob begin(long nowMs, long stableEnd, long replicatedEnd) {
-        var plan = plan(nowMs, stableEnd);
+        var plan = plan(nowMs, stableEnd, replicatedEnd);
         if (plan.segments() == 0) {
             return null;
         }
         long end = segments.get(plan.segments()).baseOffset();
         check(
-                plan.firstDirty() < end && end <= Math.min(stableEnd, flushes.recoveryPoint()),
+                plan.firstDirty() <= end && end <= Math.min(stableEnd, flushes.recoveryPoint()),
                 "cannot compact offsets %s to %s with last stable offset %s and recovery point %s",
                 plan.firstDirty(),
                 end,
@@ -294,6 +365,9 @@ public final class LogCleaning {
                     offset,
                     flushes.recoveryPoint());
             cleanedUpTo = offset;
+            if (tombstones != null) {
+                tombstones.onCompacted(config, job.nowMs(), offset, job.expiration());
+            }
         }
     }
 

@@ -14,6 +14,7 @@ final class LogMaintenance {
     private final EpochCache epochs;
     private final ProducerStore producers;
     private final LogAppender appender;
+    private final LogCleaning cleaning;
     final TimeIndexChecks timeIndexChecks;
 
     private LogConfig config;
@@ -23,12 +24,18 @@ final class LogMaintenance {
     private long expiredEnd;
     private long dueMs; // The next time that work is due; 0 if it must be recomputed.
 
-    LogMaintenance(LogContext context, LogBounds bounds, LoadedLog loaded, LogAppender appender) {
+    LogMaintenance(
+            LogContext context,
+            LogBounds bounds,
+            LoadedLog loaded,
+            LogAppender appender,
+            LogCleaning cleaning) {
         this.bounds = bounds;
         this.segments = loaded.segments();
         this.epochs = loaded.epochs();
         this.producers = loaded.producers();
         this.appender = appender;
+        this.cleaning = cleaning;
         this.timeIndexChecks = new TimeIndexChecks(segments, context.scanExecutor());
     }
 
@@ -51,6 +58,9 @@ final class LogMaintenance {
         var states = producers.loaded();
         if (states != null) {
             states.dropStableTransactions(highWatermark); // On a follower, no read does this.
+        }
+        if (mayRoll && cleaning.needsRoll(nowMs)) {
+            appender.roll(nowMs);
         }
         // In a tiered log, segments beyond the size limit wait for their upload.
         boolean wasUploaded = config.tiered().enabled() && highWatermark != lastDeletableEnd;
@@ -165,7 +175,7 @@ final class LogMaintenance {
     }
 
     /// See [PartitionLog#summary].
-    LogSummary summary(long nowMs, long stableEnd, LogCleaning cleaning, long recoveryPoint) {
+    LogSummary summary(long nowMs, long stableEnd, long recoveryPoint) {
         var summaries = new ArrayList<LogSummary.Segment>(segments.count());
         for (int i = 0; i < segments.count(); i++) {
             var segment = segments.get(i);

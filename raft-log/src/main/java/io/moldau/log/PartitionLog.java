@@ -81,7 +81,7 @@ public final class PartitionLog {
                         this::checkWritable);
         this.appender = new LogAppender(bounds, loaded, flushes, positions, cleaning, nowMs);
         this.truncation = new LogTruncation(context, loaded, bounds, flushes, positions, cleaning);
-        this.maintenance = new LogMaintenance(context, bounds, loaded, appender);
+        this.maintenance = new LogMaintenance(context, bounds, loaded, appender, cleaning);
         this.transactions = new LogTransactions(segments, reader, producers, bounds, context);
         reconfigure(config);
     }
@@ -423,7 +423,7 @@ public final class PartitionLog {
     ///
     /// @param stableEnd the last stable offset
     public LogSummary summary(long nowMs, long stableEnd) {
-        return maintenance.summary(nowMs, stableEnd, cleaning, recoveryPoint());
+        return maintenance.summary(nowMs, stableEnd, recoveryPoint());
     }
 
     /// Removes the records at and after `offset`.

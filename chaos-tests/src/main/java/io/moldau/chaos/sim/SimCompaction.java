@@ -116,6 +116,10 @@ final class SimCompaction {
             if (random.chance(0.1)) {
                 var _ = checker.check(node.id(), log, stableEnd);
             }
+            if (!searchTombstones(partition, log, node.nowMs(), stableEnd)) {
+                node.drive();
+                return null;
+            }
             long replicatedEnd =
                     cluster.hooks().replicatedEndOffset(partition.replicatedEndOffset());
             var job = log.cleaning().begin(node.nowMs(), stableEnd, replicatedEnd);
@@ -134,6 +138,21 @@ final class SimCompaction {
             partition.fail(e);
             node.drive();
             return null;
+        }
+    }
+
+    /// Returns false if the log is corrupt.
+    private static boolean searchTombstones(
+            Partition partition, PartitionLog log, long nowMs, long stableEnd) {
+        try {
+            var scan = log.cleaning().beginScan(nowMs, stableEnd);
+            if (scan != null) {
+                log.cleaning().finish(scan, scan.run(4096, IoThrottler.UNLIMITED));
+            }
+            return true;
+        } catch (CorruptLogException e) {
+            partition.onCorruption(e.corruption());
+            return false;
         }
     }
 

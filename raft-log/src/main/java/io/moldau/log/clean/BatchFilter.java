@@ -190,12 +190,15 @@ final class BatchFilter {
         }
         recordsKept += kept;
         boolean setsHorizon = tombstone && !BatchLayout.hasDeleteHorizon(batch, at);
+        long horizonMs =
+                setsHorizon ? nowMs + deleteRetentionMs : BatchLayout.baseTimestamp(batch, at);
+        if (tombstone) {
+            expiration.onTombstoneRetained(BatchLayout.lastOffset(batch, at), horizonMs, nowMs);
+        }
         if (kept == total && !setsHorizon) {
             return Outcome.KEPT;
         }
-        rewritten =
-                rewriter.rewrite(
-                        batch, at, payload, retained, setsHorizon ? nowMs + deleteRetentionMs : -1);
+        rewritten = rewriter.rewrite(batch, at, payload, retained, setsHorizon ? horizonMs : -1);
         return Outcome.REWRITTEN;
     }
 

@@ -18,7 +18,7 @@ public record CleanPlan(
         long dirtyBytes,
         boolean overdue,
         boolean due) {
-    /// The plan for a log without cleanable dirty segments.
+    /// The plan for a log that has nothing to compact.
     static final CleanPlan NOTHING = new CleanPlan(0, 0, 0, 0, false, false);
 
     /// A closed segment.
@@ -46,8 +46,14 @@ public record CleanPlan(
     /// @param cleanedUpTo the first offset that has not been compacted
     /// @param stableEnd the first uncleanable offset: later records may still be truncated or
     ///   belong to an open transaction
+    /// @param dueEnd the offset up to which tombstones require a compaction; negative if none do
     public static CleanPlan of(
-            List<Candidate> closed, long cleanedUpTo, long stableEnd, Rules rules, long nowMs) {
+            List<Candidate> closed,
+            long cleanedUpTo,
+            long stableEnd,
+            long dueEnd,
+            Rules rules,
+            long nowMs) {
         int count = 0;
         long cleanBytes = 0;
         long dirtyBytes = 0;
@@ -66,12 +72,14 @@ public record CleanPlan(
                 cleanBytes += segment.sizeBytes();
             }
         }
-        if (dirtyBytes == 0) {
+        boolean hasDueTombstones =
+                dueEnd >= 0 && count > 0 && closed.get(count - 1).endOffset() >= dueEnd;
+        if (dirtyBytes == 0 && !hasDueTombstones) {
             return NOTHING;
         }
         boolean overdue = oldestDirtyMs < nowMs - rules.maxLagMs();
         double ratio = (double) dirtyBytes / (cleanBytes + dirtyBytes);
-        boolean due = overdue || ratio > rules.minDirtyRatio();
+        boolean due = hasDueTombstones || overdue || ratio > rules.minDirtyRatio();
         return new CleanPlan(
                 count,
                 Math.max(cleanedUpTo, closed.getFirst().baseOffset()),

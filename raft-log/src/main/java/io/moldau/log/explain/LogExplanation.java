@@ -151,6 +151,9 @@ public final class LogExplanation {
 
     private String dueReason() {
         var plan = log.cleaning();
+        if (!plan.overdue() && plan.dirtyRatio() <= config.minCleanableDirtyRatio()) {
+            return "tombstones are due: compacted next";
+        }
         return plan.overdue()
                 ? "max.compaction.lag.ms, %s, is exceeded: compacted next"
                         .formatted(UnitFormat.duration(config.maxCompactionLagMs()))

@@ -20,7 +20,7 @@ class CleanPlanTest {
     }
 
     private static CleanPlan plan(long cleanedUpTo, long stableEnd, Rules rules) {
-        return CleanPlan.of(CLOSED, cleanedUpTo, stableEnd, rules, NOW);
+        return CleanPlan.of(CLOSED, cleanedUpTo, stableEnd, -1, rules, NOW);
     }
 
     @Test
@@ -56,12 +56,12 @@ class CleanPlanTest {
     @Test
     void isEmptyForACleanLog() {
         assertThat(plan(30, 30, RULES)).isEqualTo(CleanPlan.NOTHING);
-        assertThat(CleanPlan.of(List.of(), 0, 30, RULES, NOW)).isEqualTo(CleanPlan.NOTHING);
+        assertThat(CleanPlan.of(List.of(), 0, 30, -1, RULES, NOW)).isEqualTo(CleanPlan.NOTHING);
     }
 
     @Test
     void firstDirtyOffsetIsNotBelowTheFirstSegment() {
         var later = CLOSED.subList(1, 3);
-        assertThat(CleanPlan.of(later, 0, 30, RULES, NOW).firstDirty()).isEqualTo(10);
+        assertThat(CleanPlan.of(later, 0, 30, -1, RULES, NOW).firstDirty()).isEqualTo(10);
     }
 }

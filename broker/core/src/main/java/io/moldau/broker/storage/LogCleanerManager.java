@@ -11,10 +11,12 @@ import io.moldau.log.clean.CleanJob;
 import io.moldau.log.clean.CleanSource;
 import io.moldau.log.clean.CleaningStoppedException;
 import io.moldau.log.clean.LogCleaner;
+import io.moldau.log.clean.TombstoneScan;
 import io.moldau.log.segment.CorruptLogException;
 import io.moldau.log.segment.Segment;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.DoubleAccumulator;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +40,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Every `log.cleaner.backoff.ms`, each shard reports which of its logs are due. Each log is then
 /// compacted on a separate thread, which uses the log's shard only to select the segments and to
-/// swap in the cleaned ones. No cleaner thread exists while there is no work.
+/// swap in the cleaned ones. The same threads search the new records for tombstones. No cleaner
+/// thread exists while there is no work.
 public final class LogCleanerManager implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogCleanerManager.class);
 
@@ -61,6 +65,7 @@ public final class LogCleanerManager implements AutoCloseable {
     private final CleanerStats stats;
     private final SecureRandom random = new SecureRandom();
     private final Map<ManagedLog, Thread> inProgress = new HashMap<>();
+    private final Queue<Candidate> waiting = new ArrayDeque<>();
     private final Map<ManagedLog, Long> failedUntilMs = new HashMap<>();
     private volatile @Nullable BackgroundRate background;
     private boolean stopped;
@@ -146,9 +151,10 @@ public final class LogCleanerManager implements AutoCloseable {
         }
         try {
             long stableEnd = log.lastStableOffset(managed.highWatermark());
-            var plan = log.cleaning().plan(clock.wallMs(), stableEnd);
+            long nowMs = clock.wallMs();
+            var plan = log.cleaning().plan(nowMs, stableEnd, managed.replicatedEndOffset());
             maxDirtyRatio.accumulate(plan.dirtyRatio());
-            if (plan.due()) {
+            if (plan.due() || log.cleaning().isScanDue(nowMs, stableEnd)) {
                 candidates.add(new Candidate(managed, plan.dirtyRatio()));
             }
         } catch (UncheckedIOException e) {
@@ -159,22 +165,29 @@ public final class LogCleanerManager implements AutoCloseable {
     private synchronized void startCompactions(Queue<Candidate> candidates) {
         failedUntilMs.values().removeIf(until -> until < clock.monotonicMs());
         updateUncleanable();
-        long running = inProgress.keySet().stream().filter(log -> !log.shard().isBlocked()).count();
+        waiting.clear();
         candidates.stream()
-                .filter(candidate ->
-                        !inProgress.containsKey(candidate.managed())
-                                && !failedUntilMs.containsKey(candidate.managed()))
                 .sorted(Comparator.comparingDouble(Candidate::dirtyRatio).reversed())
-                .limit(Math.max(0, limits.get().threads() - running))
-                .filter(_ -> !stopped)
-                .forEach(candidate -> {
-                    var managed = candidate.managed();
-                    var thread =
-                            DaemonThreads.named("clean-" + managed.name())
-                                    .unstarted(() -> clean(managed));
-                    inProgress.put(managed, thread);
-                    thread.start();
-                });
+                .forEach(waiting::add);
+        startWaiting();
+    }
+
+    /// Returns true if it has started a thread.
+    private synchronized boolean startWaiting() {
+        long running = inProgress.keySet().stream().filter(log -> !log.shard().isBlocked()).count();
+        int started = 0;
+        while (!stopped && !waiting.isEmpty() && running + started < limits.get().threads()) {
+            var managed = waiting.remove().managed();
+            if (!inProgress.containsKey(managed) && !failedUntilMs.containsKey(managed)) {
+                var thread =
+                        DaemonThreads.named("clean-" + managed.name())
+                                .unstarted(() -> clean(managed));
+                inProgress.put(managed, thread);
+                thread.start();
+                started++;
+            }
+        }
+        return started > 0;
     }
 
     @SuppressWarnings("CatchingUnchecked") // The failure is logged and compaction is retried later.
@@ -194,7 +207,8 @@ public final class LogCleanerManager implements AutoCloseable {
                 inProgress.remove(managed);
             }
         }
-        if (done && !isStopped()) {
+        // A scan of all logs after each one would take quadratic time if thousands are due.
+        if (!startWaiting() && done && !isStopped()) {
             scanLogs(); // This or another log may need more compaction.
         }
     }
@@ -226,6 +240,10 @@ public final class LogCleanerManager implements AutoCloseable {
 
         /// Returns false if there was nothing to compact.
         boolean run() {
+            var scan = callOnShard(this::beginScan);
+            if (scan != null) {
+                search(scan);
+            }
             var job = callOnShard(this::begin);
             if (job == null) {
                 return false;
@@ -246,23 +264,61 @@ public final class LogCleanerManager implements AutoCloseable {
                 finish(job, cleaner.clean(), startNanos);
                 return true;
             } catch (UncheckedIOException e) {
-                if (callOnShard(
-                        () -> isStillOpen() && log.cleaning().isCurrent(job) && reportError(e))) {
-                    throw e;
-                }
-                throw new CleaningStoppedException("the log was closed or truncated: " + e);
+                throw failure(e, () -> log.cleaning().isCurrent(job));
             } finally {
                 current.account().release(memory.mapBytes());
             }
         }
 
-        private @Nullable CleanJob begin() {
+        /// Returns null if a compaction is due anyway, which finds the tombstones too.
+        private @Nullable TombstoneScan beginScan() {
             log = managed.openLog();
-            if (log == null) {
-                return null;
+            try {
+                return log == null || isCompactionDue()
+                        ? null
+                        : log.cleaning().beginScan(clock.wallMs(), stableEnd());
+            } catch (UncheckedIOException e) {
+                reportError(e);
+                throw e;
             }
-            long stableEnd = log.lastStableOffset(managed.highWatermark());
-            return log.cleaning().begin(clock.wallMs(), stableEnd, managed.replicatedEndOffset());
+        }
+
+        private void search(TombstoneScan scan) {
+            try {
+                var tombstoneMs = scan.run(limits.get().perThread().ioBytes(), throttler);
+                callOnShard(() -> {
+                    if (isStillOpen()) {
+                        log.cleaning().finish(scan, tombstoneMs);
+                    }
+                    return true;
+                });
+            } catch (UncheckedIOException e) {
+                throw failure(e, () -> log.cleaning().isCurrent(scan));
+            }
+        }
+
+        private @Nullable CleanJob begin() {
+            return isStillOpen() && isCompactionDue()
+                    ? log.cleaning()
+                            .begin(clock.wallMs(), stableEnd(), managed.replicatedEndOffset())
+                    : null;
+        }
+
+        private boolean isCompactionDue() {
+            return log.cleaning()
+                    .plan(clock.wallMs(), stableEnd(), managed.replicatedEndOffset())
+                    .due();
+        }
+
+        private long stableEnd() {
+            return log.lastStableOffset(managed.highWatermark());
+        }
+
+        private RuntimeException failure(UncheckedIOException error, BooleanSupplier isCurrent) {
+            return callOnShard(
+                            () -> isStillOpen() && isCurrent.getAsBoolean() && reportError(error))
+                    ? error
+                    : new CleaningStoppedException("the log was closed or truncated: " + error);
         }
 
         /// Reports corruption, so that the records are replicated again, or a disk error, so that
