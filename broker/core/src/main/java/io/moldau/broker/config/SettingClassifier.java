@@ -26,6 +26,17 @@ final class SettingClassifier {
                             + "|super\\.users|allow\\.everyone\\..*|.*\\.policy\\.class\\.name"
                             + "|connections\\.max\\.reauth\\.ms");
 
+    /// The settings that keep records or offsets, by their names for a broker and for a topic.
+    /// Without one, its default may delete them.
+    private static final Pattern KEEPS_DATA =
+            Pattern.compile(
+                    "(log\\.)?(retention\\.(ms|minutes|hours)|cleanup\\.policy)"
+                            + "|(log\\.cleaner\\.)?(delete\\.retention|min\\.compaction\\.lag)\\.ms"
+                            + "|(offsets|backup|topic\\.trash)\\.retention\\..*|min\\.insync\\.replicas");
+
+    private static final String UNPROTECTED = "leave the node unprotected";
+    private static final String LOSES_DATA = "lose data";
+
     private static final Pattern NAMES_CLASS =
             Pattern.compile(".*\\.class(\\.name)?|security\\.providers|metric\\.reporters");
 
@@ -101,14 +112,27 @@ final class SettingClassifier {
                             + " instead");
         }
         return UnrecognizedSettings.reason(key)
-                .map(SettingEffect::ignored)
+                .map(reason ->
+                        keepsData(key)
+                                ? SettingEffect.refused(reason)
+                                : SettingEffect.ignored(reason))
                 .orElseGet(() -> ofUnknown(key));
     }
 
     private SettingEffect ofUnknown(String key) {
-        Optional<String> nearest = UnrecognizedSettings.nearest(key.toLowerCase(Locale.ROOT));
+        String lowerCase = key.toLowerCase(Locale.ROOT);
+        Optional<String> nearest = UnrecognizedSettings.nearest(lowerCase);
         if (nearest.filter(SettingClassifier::restrictsAccess).isPresent()) {
             return misspelled(nearest.get());
+        }
+        boolean mayBeOfPlugin = hasPlugins && !lowerCase.startsWith("log.");
+        Optional<String> intended =
+                nearest.or(() ->
+                        mayBeOfPlugin
+                                ? Optional.empty()
+                                : UnrecognizedSettings.topicDefaultMeantBy(lowerCase));
+        if (intended.filter(SettingClassifier::keepsData).isPresent()) {
+            return misspelled(intended.get(), LOSES_DATA);
         }
         if (nearest.isEmpty() && hasPlugins) {
             return SettingEffect.honored("is not a broker setting; it is passed to the plug-ins");
@@ -118,11 +142,17 @@ final class SettingClassifier {
     }
 
     private static SettingEffect misspelled(String intended) {
+        return misspelled(intended, UNPROTECTED);
+    }
+
+    private static SettingEffect misspelled(String intended, String risk) {
         return SettingEffect.refused(
-                "is not a known setting, and ignoring it could leave the node unprotected; did you"
-                        + " mean "
-                        + intended
-                        + "?");
+                "is not a known setting, and ignoring it could %s; did you mean %s?"
+                        .formatted(risk, intended));
+    }
+
+    private static boolean keepsData(String name) {
+        return KEEPS_DATA.matcher(name).matches();
     }
 
     /// Classifies a key of the form `listener.name.LISTENER.[MECHANISM.]SETTING`.

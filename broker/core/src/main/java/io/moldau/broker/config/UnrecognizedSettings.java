@@ -75,6 +75,12 @@ final class UnrecognizedSettings {
                             """)
                     .collect(Collectors.toUnmodifiableSet());
 
+    /// The prefixes that are guessed for the broker default of a topic setting.
+    private static final Pattern DEFAULT_PREFIX = Pattern.compile("^((log|topics?|default)\\.)+");
+
+    /// A retention time in any unit, or without one.
+    private static final Pattern RETENTION = Pattern.compile("retention(\\.[a-z]+)?");
+
     private UnrecognizedSettings() {}
 
     /// Returns the reason why a key that Kafka's broker does not define has no effect; empty for an
@@ -109,6 +115,19 @@ final class UnrecognizedSettings {
     /// Returns the broker setting with the most similar name, if its edit distance is at most 2.
     static Optional<String> nearest(String key) {
         return EditDistance.correction(key, appliedNames());
+    }
+
+    /// Returns the broker default of a topic setting that `key` names with a wrong prefix or unit,
+    /// such as `topic.cleanup.policy` or `log.retention.days`.
+    static Optional<String> topicDefaultMeantBy(String key) {
+        String name = DEFAULT_PREFIX.matcher(key).replaceFirst("");
+        return EditDistance.correction(name, SettingTable.topic().stream().map(TopicSetting::name))
+                .flatMap(SettingTable::topic)
+                .flatMap(topic -> topic.synonymNames().stream().findFirst())
+                .or(() ->
+                        RETENTION.matcher(name).matches()
+                                ? nearest("log." + name).or(() -> Optional.of("log.retention.ms"))
+                                : Optional.empty());
     }
 
     /// Returns the broker setting of Moldau or Kafka with the most similar name, at any distance.

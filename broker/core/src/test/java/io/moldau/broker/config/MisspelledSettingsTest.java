@@ -23,7 +23,7 @@ class MisspelledSettingsTest {
         "NUM_PARTITIONS, is num.partitions.",
         "auto.create.topics, is auto.create.topics.enable.",
         "num.replica.fetcher, is num.replica.fetchers.",
-        "cleanup.policy, set log.cleanup.policy instead",
+        "segment.ms, set log.roll.ms instead",
         "listener.name.client.max.conections, is listener.name.client.max.connections.",
         "listener.name.CLIENT.max.connections, write it in lower case",
         "listener.name.clinet.max.connections, there is no listener clinet"

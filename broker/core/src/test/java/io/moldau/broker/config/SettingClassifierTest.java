@@ -33,6 +33,15 @@ class SettingClassifierTest {
                 "zookeeper.metadata.migration.enable=true | would not be migrated",
                 "host.name=127.0.0.1 | would listen on every interface",
                 "ssl.client.auht=required | did you mean ssl.client.auth?",
+                "retention.ms=-1 | set log.retention.ms instead",
+                "cleanup.policy=compact | set log.cleanup.policy instead",
+                "min.compaction.lag.ms=5 | set log.cleaner.min.compaction.lag.ms instead",
+                "log.retention.hour=-1 | did you mean log.retention.hours?",
+                "log.cleaner.policy=compact | did you mean log.cleanup.policy?",
+                "log.retention.days=30 | did you mean log.retention.",
+                "retention.hours=-1 | did you mean log.retention.hours?",
+                "log.delete.retention.ms=5 | did you mean log.cleaner.delete.retention.ms?",
+                "min.insync.replica=2 | did you mean min.insync.replicas?",
                 "SSL.CLIENT.AUTH=required | did you mean ssl.client.auth?",
                 "authoriser.class.name=x | did you mean authorizer.class.name?",
                 "listener.name.EXTERNAL.ssl.client.auth=required | name.external.ssl.client.auth?",
@@ -85,6 +94,8 @@ class SettingClassifierTest {
             strings = {
                 "remote.log.storage.system.enable=false",
                 "client.quota.callback.class=",
+                "log.retention.check.interval=5",
+                "log.cleanup.interval.mins=1",
                 "listener.name.unused.ssl.client.auth=required",
                 "listener.name.external.sasl.login.refresh.window.factor=0.5"
             })
@@ -102,6 +113,7 @@ class SettingClassifierTest {
                 "config.providers",
                 "config.providers.file.class",
                 "ssl.client.auht",
+                "retention.ms",
                 "listener.name.external.super.users"
             })
     void rejectsTheSameSettingsAsADynamicChange(String key) {

@@ -282,6 +282,8 @@ final class SettingsDocument {
                 - a misspelled TLS, SASL or authorization setting, such as `ssl.client.auht`, or one whose listener
                   name is misspelled or not in lower case;
                 - such a setting with a listener prefix, if it cannot apply to one listener;
+                - a misspelled setting that keeps records, such as `log.retention.hour`, `log.retention.days` or
+                  `min.insync.replica`, or the name that it has for a topic, such as `retention.ms` or `cleanup.policy`;
                 - a reference to a config provider that is not declared;
                 - `host.name` without `listeners`.
                 """);

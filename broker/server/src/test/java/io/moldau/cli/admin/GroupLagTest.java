@@ -246,7 +246,7 @@ class GroupLagTest {
         for (var resource : List.of("brokers", "broker 1")) {
             var set = "configs set " + resource;
 
-            var typo = run(set + " log.retention.mss=1 vendor.level=1");
+            var typo = run(set + " log.roll.mss=1 vendor.level=1");
             var known =
                     run(
                             set
@@ -256,9 +256,9 @@ class GroupLagTest {
             assertThat(typo.text())
                     .contains(
                             "Changed.",
-                            "know the setting log.retention.mss",
+                            "know the setting log.roll.mss",
                             "know the setting vendor.level")
-                    .contains("Did you mean log.retention.ms?")
+                    .contains("Did you mean log.roll.ms?")
                     .containsOnlyOnce("Did you mean");
             assertThat(known.text()).contains("Changed.").doesNotContain("do not know");
         }
