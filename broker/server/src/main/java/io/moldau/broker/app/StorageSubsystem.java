@@ -4,6 +4,7 @@ import io.moldau.broker.admin.DiagnosticPages;
 import io.moldau.broker.admin.Route;
 import io.moldau.broker.app.check.FileDescriptors;
 import io.moldau.broker.app.directory.DataDirectories;
+import io.moldau.broker.app.directory.StartRetentionCheck;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.BalancerSettingDefinitions;
 import io.moldau.broker.config.definition.CleanerSettings;
@@ -125,6 +126,12 @@ final class StorageSubsystem implements Subsystem {
     }
 
     static StorageSubsystem start(NodeContext node, DataDirectories directories) {
+        StartRetentionCheck.run(
+                node.config(),
+                node.settings().current(),
+                node.quorum().image(),
+                directories.all(),
+                node.clock().wallMs());
         var storage = new StorageSubsystem(node, directories);
         storage.watchdog.onMeasured(new OverloadLog(storage.watchdog)::check);
         storage.startMaintenance();

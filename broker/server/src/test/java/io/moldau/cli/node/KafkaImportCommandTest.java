@@ -5,7 +5,7 @@ import static io.moldau.cli.node.KafkaDirectoryFixture.moldau;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.app.TestNodes;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.kafkaimport.ImportPlan;
 import io.moldau.broker.kafkaimport.ImportPlanner;
 import io.moldau.broker.kafkaimport.ImportTargets;
@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.metadata.AbortTransactionRecord;
@@ -120,7 +121,8 @@ class KafkaImportCommandTest {
             var result = kafka.importTo(target);
 
             assertThat(result.status()).as(result.output()).isZero();
-            try (var node = TestNodes.standalone(target)) {
+            try (var node = new InProcessNodes()) {
+                node.start(1, Map.of("log.dir", target.toString(), "log.retention.hours", "168"));
                 assertThat(node.commands().run("consume orders --offset beginning --exit"))
                         .containsExactly("a", "b", "c");
                 assertThat(node.commands().run("consume Orders --offset beginning --exit"))

@@ -4,6 +4,7 @@ import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.cluster.VoterChanges.Result;
+import io.moldau.broker.config.RetentionDefaults;
 import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,10 @@ public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges chan
                     request,
                     Errors.BROKER_ID_NOT_REGISTERED,
                     "Node %s is not registered.".formatted(nodeId));
+        }
+        var rejection = RetentionDefaults.removalRejection(nodeId, metadata.image());
+        if (rejection.isPresent()) {
+            return reject(request, Errors.INVALID_REQUEST, rejection.get());
         }
         return removeMember(nodeId, ATTEMPTS)
                 .thenCompose(result ->
