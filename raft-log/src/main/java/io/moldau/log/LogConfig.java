@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// @param cleanupPolicy `delete`, `compact`, or both, separated by a comma
 /// @param compressionType `producer`, `uncompressed`, `gzip`, `snappy`, `lz4` or `zstd`
 /// @param messageTimestampType `CreateTime` or `LogAppendTime`
+/// @param acceptsLoss `unclean.leader.election.enable`, which also lets a copy of the log omit
+///   corrupt records that no replica has intact
 public record LogConfig(
         int segmentBytes,
         long segmentMs,
@@ -47,6 +49,7 @@ public record LogConfig(
         int maxDecompressedMessageBytes,
         int maxDecompressedBatchBytes,
         int maxProducerIds,
+        boolean acceptsLoss,
         TieredConfig tiered) {
     public static final String WRITE_CACHING = "write.caching";
 
@@ -80,6 +83,7 @@ public record LogConfig(
                     Integer.MAX_VALUE - 8,
                     100 << 20,
                     1_000_000,
+                    false,
                     TieredConfig.DEFAULTS);
 
     /// Returns the defaults, which are Kafka's except that writes are not cached.
@@ -143,6 +147,10 @@ public record LogConfig(
                 intOr(settings, "max.decompressed.message.bytes", maxDecompressedMessageBytes),
                 intOr(settings, "max.decompressed.batch.bytes", maxDecompressedBatchBytes),
                 intOr(settings, "max.producer.ids.per.partition", maxProducerIds),
+                settings.containsKey(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)
+                        ? Boolean.parseBoolean(
+                                settings.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG))
+                        : acceptsLoss,
                 tiered.with(settings));
     }
 

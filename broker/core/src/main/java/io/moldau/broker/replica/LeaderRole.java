@@ -29,6 +29,8 @@ import org.slf4j.event.Level;
 final class LeaderRole implements ReplicaRole {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderRole.class);
     private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
+    private static final RateLimitedLogger CORRUPTION_WAITS =
+            new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final long VERIFY_INTERVAL_MS = 1_000;
     private static final int VERIFY_BYTES = 256 * 1024;
@@ -494,7 +496,7 @@ final class LeaderRole implements ReplicaRole {
             onFilled(follower, log, chunk.nextOffset(), intact.sizeBytes());
             return true;
         }
-        if (mayExistOnOtherReplica(follower)) {
+        if (!maySkip(follower, log)) {
             context.shard().schedule(REPLICA_WAIT_RETRY_MS, follower::scheduleSend);
             return false;
         }
@@ -509,15 +511,33 @@ final class LeaderRole implements ReplicaRole {
         return true;
     }
 
-    /// Returns true if another replica may have the records that are corrupt here. A follower that
-    /// has them becomes the leader as soon as it is in sync, so nothing is lost. Disconnected
-    /// replicas are awaited only for a limited time.
-    private boolean mayExistOnOtherReplica(FollowerCursor follower) {
+    /// Returns true if the follower may get an empty batch for the corrupt records, which consumers
+    /// pass without an error. Unless the topic accepts losses, that requires that they were not
+    /// committed and that no replica is absent.
+    ///
+    /// A follower that has the records becomes the leader as soon as it is in sync, so nothing is
+    /// lost.
+    private boolean maySkip(FollowerCursor follower, PartitionLog log) {
         long corruptOffset = Math.max(follower.nextOffset(), logHandle.corruption().fromOffset());
         long connectedReplicas = 1 + followers.stream().filter(FollowerCursor::isAccepted).count();
         boolean isReplicaMissing = connectedReplicas < owner.view().image().replicas().size();
-        return (isReplicaMissing && context.nowMs() - startedAtMs < REPLICA_WAIT_TIMEOUT_MS)
-                || followers.stream().anyMatch(other -> other.nextOffset() > corruptOffset);
+        if (followers.stream().anyMatch(other -> other.nextOffset() > corruptOffset)) {
+            return false;
+        }
+        if (log.config().acceptsLoss()) {
+            return !isReplicaMissing || context.nowMs() - startedAtMs >= REPLICA_WAIT_TIMEOUT_MS;
+        }
+        if (!isReplicaMissing && follower.nextOffset() >= stateMachine.highWatermark()) {
+            return true;
+        }
+        CORRUPTION_WAITS
+                .event(context.toString())
+                .addKeyValue("partition", context)
+                .addKeyValue("follower", follower.nodeId())
+                .addKeyValue("offset", follower.nextOffset())
+                .log(
+                        "follower waits at corrupt records that no available replica has intact; start the other replicas, or accept the loss with unclean.leader.election.enable=true on the topic");
+        return false;
     }
 
     /// Returns true if the follower's next records can be read without waiting for the disk.

@@ -4,6 +4,7 @@ import static io.moldau.broker.partition.AppendResponses.errorOf;
 import static io.moldau.broker.partition.AppendResponses.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.LogConfig;
 import io.moldau.log.TestLogs;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.metadata.MetadataCommand;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -244,9 +246,22 @@ class CorruptReplicaTest {
         assertThat(cluster.node(1).repairCount()).isEqualTo(1);
     }
 
-    /// The followers must not stall at the corrupt record, which would stall the partition too.
+    private void acceptLoss(int leader) {
+        cluster.configure(
+                LogConfig.of(
+                        Map.of("segment.bytes", "1000", "unclean.leader.election.enable", "true")));
+        var _ =
+                cluster.node(leader)
+                        .onShard(partition -> {
+                            partition.reconfigure();
+                            return true;
+                        });
+    }
+
+    /// Consumers of a replica with a substitute would pass the record without an error.
     @Test
-    void anEmptyReplicaReceivesAllIntactRecordsOfTheLastCopy() throws IOException {
+    void anEmptyReplicaPassesACorruptRecordOfTheLastCopyOnlyOnceItsLossIsAccepted()
+            throws IOException {
         for (int id = 2; id <= 3; id++) {
             stop(id);
             cluster.wipeDisk(id);
@@ -255,9 +270,17 @@ class CorruptReplicaTest {
 
         cluster.start(2, false);
         cluster.start(3, false);
+        eventually(() -> assertThat(cluster.node(2).logEndOffset()).isEqualTo(3));
+        eventually(() -> assertThat(cluster.node(3).logEndOffset()).isEqualTo(3));
+        assertThat(errorOf(cluster.node(1).produce(true, "more"))).isEqualTo(Errors.NONE);
+        assertThat(cluster.node(2).logEndOffset()).isEqualTo(3);
+        assertThat(cluster.metadata().isr()).containsExactly(1);
+
+        acceptLoss(1);
 
         var remaining = new ArrayList<>(values);
         remaining.remove(3);
+        remaining.add("more");
         assertAllHave(remaining);
     }
 
@@ -278,6 +301,7 @@ class CorruptReplicaTest {
         cluster.apply(new MetadataCommand.ElectLeaders(ElectionType.UNCLEAN, null));
         eventually(() ->
                 assertThat(errorOf(cluster.node(3).produce(true, "more"))).isEqualTo(Errors.NONE));
+        acceptLoss(3);
         cluster.start(1, false);
         cluster.start(2, false);
 

@@ -117,7 +117,7 @@ class TieredFaultsTest {
     }
 
     @Test
-    void corruptBatchesOfTheOnlyReplicaAreSkippedAndReported() throws Exception {
+    void corruptBatchesOfTheOnlyReplicaAreSkippedOnceTheirLossIsAccepted() throws Exception {
         create("remote.storage.enable=false");
         clients.produce(NAME, 0, 45);
         stop();
@@ -138,6 +138,8 @@ class TieredFaultsTest {
         start();
 
         clients.alter(TOPIC, NAME, "remote.storage.enable=true");
+        until(() -> run("topics describe orders").contains("unclean.leader.election.enable=true"));
+        clients.alter(TOPIC, NAME, "unclean.leader.election.enable=true");
 
         clients.awaitLocalStart(NAME, 40);
         assertThat(clients.readAll(NAME))

@@ -48,7 +48,7 @@ final class SegmentUploader implements UploadPipeline.Listener {
         var corruption = pipeline.sources().blockingCorruption(leadership.log(), local);
         if (corruption != null) {
             var reason =
-                    "The local log is corrupt at offset %s, and no other replica has taken over. Start another replica, restore the file, or delete the records up to the end of its segment with DeleteRecords"
+                    "The local log is corrupt at offset %s, and no other replica has taken over. Start another replica, restore the file, or delete the records up to the end of its segment with DeleteRecords. With one replica, unclean.leader.election.enable=true on the topic accepts the loss of only the corrupt records"
                             .formatted(corruption.fromOffset());
             upload.start(() -> CompletableFuture.failedFuture(new IOException(reason)), () -> {});
         } else if (pipeline.prepare(leadership.log(), local)) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Selects the local records that a leader uploads next, in one leader epoch. Confined to the
 /// partition's shard thread.
 ///
-/// Corrupt records stop the uploads while another replica may have them. A partition's only replica
+/// Corrupt records stop the uploads. If the topic accepts losses, a partition's only replica
 /// uploads the intact batches around them.
 final class UploadSources {
     private static final Logger LOGGER = LoggerFactory.getLogger(UploadSources.class);
@@ -56,14 +56,15 @@ final class UploadSources {
         return corruption != null
                         && corruption.fromOffset()
                                 >= Math.max(log.getEndOffset(), local.logStartOffset())
-                        && !(isOnlyReplica()
+                        && !(maySkipCorruption(local)
                                 && corruption.file().toString().endsWith(SegmentNames.LOG))
                 ? corruption
                 : null;
     }
 
-    private boolean isOnlyReplica() {
-        return partition.leadership().replicas().size() == 1;
+    /// Consumers pass the offsets that an upload omits without an error.
+    private boolean maySkipCorruption(PartitionLog local) {
+        return partition.leadership().replicas().size() == 1 && local.config().acceptsLoss();
     }
 
     /// Returns true if records after `log` are due.
@@ -76,7 +77,7 @@ final class UploadSources {
         var tiering = new LogTiering(local);
         long from = startAfter(log, local);
         long highWatermark = partition.highWatermark();
-        if (needsSalvage(tiering, from)) {
+        if (needsSalvage(local, from)) {
             return tiering.isFinal(from, local.lastStableOffset(highWatermark));
         }
         long nowMs = timeFor(from, urgentEnd);
@@ -94,7 +95,7 @@ final class UploadSources {
     boolean areSeveralDue(TieredLog log, PartitionLog local, long urgentEnd) {
         var tiering = new LogTiering(local);
         long from = startAfter(log, local);
-        return !needsSalvage(tiering, from)
+        return !needsSalvage(local, from)
                 && tiering.isMoreDueThan(
                         context.writer().sourceBytesMax(),
                         from,
@@ -113,7 +114,7 @@ final class UploadSources {
                                     && corrupt.getCount() > 0
                             ? corrupt
                             : null;
-            if (!needsSalvage(tiering, from)) {
+            if (!needsSalvage(local, from)) {
                 long stableOffset = local.lastStableOffset(partition.highWatermark());
                 var source = tiering.nextUpload(from, stableOffset, timeFor(from, urgentEnd));
                 return source == null ? null : new Next(source, skipped);
@@ -151,9 +152,10 @@ final class UploadSources {
         return from >= corrupt.getStartOffset() ? Math.max(from, corrupt.getEndOffset()) : from;
     }
 
-    private boolean needsSalvage(LogTiering tiering, long from) {
+    private boolean needsSalvage(PartitionLog local, long from) {
+        var tiering = new LogTiering(local);
         var corruption = partition.replica().logHandle().corruption();
-        return isOnlyReplica()
+        return maySkipCorruption(local)
                 && (tiering.areInOneSegment(from, invalidOffset)
                         || (corruption != null
                                 && tiering.areInOneSegment(from, corruption.fromOffset())));
