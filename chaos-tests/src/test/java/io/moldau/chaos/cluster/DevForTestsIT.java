@@ -32,8 +32,12 @@ class DevForTestsIT {
     private final List<Process> processes = new ArrayList<>();
 
     private Process launch(String options) throws IOException {
+        return launch("json", options);
+    }
+
+    private Process launch(String format, String options) throws IOException {
         var command = new ArrayList<>(List.of(AcceptanceSupport.executable().toString()));
-        command.addAll(List.of(("dev --format json " + options).split(" ", -1)));
+        command.addAll(List.of("dev --format %s %s".formatted(format, options).split(" ", -1)));
         var builder =
                 new ProcessBuilder(command)
                         .redirectError(directory.resolve("log-" + processes.size()).toFile());
@@ -138,6 +142,13 @@ class DevForTestsIT {
                 .startsWith("409")
                 .contains("does not exist");
         assertThat(request("GET", url + "/status")).startsWith("200").contains("running");
+    }
+
+    @Test
+    void theBannerOfAnEphemeralClusterHasOneLineForEachFact() throws Exception {
+        var process = launch("text", "--ephemeral -n 1");
+
+        assertThat(process.inputReader().readLine()).startsWith("Moldau").doesNotContain("clients");
     }
 
     @Test

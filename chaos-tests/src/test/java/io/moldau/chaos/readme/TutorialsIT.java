@@ -37,7 +37,8 @@ class TutorialsIT {
                 page("first-cluster.md", Map.of(9092, port, 9093, port + 1, 9094, port + 2))
                         .replace(
                                 "moldau dev -n 3",
-                                "moldau dev -n 3 --override admin.listen=none --port " + port);
+                                "moldau dev -n 3 --override admin.listen=127.0.0.1:0 --port "
+                                        + port);
 
         run(page, directory, "MOLDAU_BOOTSTRAP=localhost:" + port);
     }

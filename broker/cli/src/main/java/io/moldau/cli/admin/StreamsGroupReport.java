@@ -141,7 +141,7 @@ record StreamsGroupReport(
     private static void print(CliSession session, String title, Table table) {
         if (!table.isEmpty()) {
             session.out().println(title);
-            session.out().println(table.asText(session::bold));
+            session.out().print(table.asText(session::bold) + "\n");
         }
     }
 

@@ -7,11 +7,12 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.ReportFormat;
 import io.moldau.cli.dev.cluster.ClusterSpec;
+import io.moldau.cli.dev.cluster.HttpAddresses;
 import io.moldau.cli.dev.cluster.LocalStore;
 import io.moldau.cli.dev.cluster.PortReservations;
-import io.moldau.cli.dev.cluster.RegistryAddresses;
 import io.moldau.cli.node.DefaultDataDirectory;
 import io.moldau.env.BuildInfo;
+import io.moldau.env.Environment;
 import io.moldau.env.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -118,8 +119,8 @@ public final class DevCommand extends MoldauCommand {
     private final BlockingQueue<DevNode> exited = new LinkedBlockingQueue<>();
     private final Object outputLock = new Object();
 
-    private List<Integer> adminPorts = List.of();
-    private RegistryAddresses registry;
+    private HttpAddresses admin;
+    private HttpAddresses registry;
 
     /// Set if a signal stops the nodes, so that their exit is not a failure.
     private volatile boolean stopRequested;
@@ -146,19 +147,17 @@ public final class DevCommand extends MoldauCommand {
         }
         if (hasRegistry) {
             overrides.putIfAbsent(
-                    RegistryAddresses.LISTEN, ephemeral ? "127.0.0.1:0" : "127.0.0.1");
+                    HttpAddresses.REGISTRY_LISTEN, ephemeral ? "127.0.0.1:0" : "127.0.0.1");
         }
         if (ephemeral || faults) {
             return runTestCluster();
         }
-        registry =
-                RegistryAddresses.of(
-                        overrides, count, wanted -> wanted == 0 ? FreePorts.next() : wanted);
+        registry = HttpAddresses.ofRegistry(overrides, count, DevCommand::portOrFree);
         for (int id = 1; id <= count; id++) {
             PortReservations.requireFree(clientPort(id));
             PortReservations.requireFree(clusterPort(id));
         }
-        adminPorts = adminPorts(count);
+        admin = adminAddresses();
         Runtime.getRuntime().addShutdownHook(new Thread(this::stopOnSignal, "stop"));
         try {
             for (int id = 1; id <= count; id++) {
@@ -252,16 +251,26 @@ public final class DevCommand extends MoldauCommand {
         }
     }
 
-    /// Returns the first free ports from the default admin port on. Another node on this machine
-    /// may already use the default.
-    private static List<Integer> adminPorts(int count) {
-        var ports = new ArrayList<Integer>();
-        for (int candidate = FIRST_ADMIN_PORT; ports.size() < count; candidate++) {
-            if (PortReservations.isFree(candidate)) {
-                ports.add(candidate);
-            }
+    private static int portOrFree(int wanted) {
+        return wanted == 0 ? FreePorts.next() : wanted;
+    }
+
+    /// Without a setting, returns the first free ports from the default admin port on. Another node
+    /// on this machine may already use the default.
+    private HttpAddresses adminAddresses() {
+        Environment.ofProcess()
+                .get("MOLDAU_ADMIN_LISTEN")
+                .ifPresent(value -> overrides.putIfAbsent(HttpAddresses.ADMIN_LISTEN, value));
+        if (overrides.containsKey(HttpAddresses.ADMIN_LISTEN)) {
+            return HttpAddresses.ofAdmin(overrides, count, DevCommand::portOrFree);
         }
-        return ports;
+        var settings = new LinkedHashMap<>(overrides);
+        settings.put(HttpAddresses.ADMIN_LISTEN, "127.0.0.1:0");
+        var free =
+                IntStream.iterate(FIRST_ADMIN_PORT, each -> each + 1)
+                        .filter(PortReservations::isFree)
+                        .iterator();
+        return HttpAddresses.ofAdmin(settings, count, _ -> free.nextInt());
     }
 
     private int clientPort(int id) {
@@ -282,9 +291,9 @@ public final class DevCommand extends MoldauCommand {
         var settings = new LinkedHashMap<String, String>();
         settings.put("node.id", Integer.toString(id));
         settings.put("cluster.listen", "127.0.0.1:" + clusterPort(id));
-        settings.put("admin.listen", "127.0.0.1:" + adminPorts.get(id - 1));
         settings.put("default.replication.factor", Integer.toString(Math.min(count, REPLICAS_MAX)));
         settings.putAll(LocalStore.prepare(overrides, dataDirectory()));
+        settings.putAll(admin.settingsOf(id));
         settings.putAll(registry.settingsOf(id));
         var arguments = new ArrayList<>(List.of("start"));
         arguments.addAll(List.of("--listen", "127.0.0.1:" + clientPort(id)));
@@ -342,14 +351,16 @@ public final class DevCommand extends MoldauCommand {
         lines.add(session().bold("Moldau " + BuildInfo.version()) + session().dim(ready));
         addLine(lines, "data", dataDirectory() + "/node-1 to node-" + count);
         addLine(lines, "clients", bootstrap);
-        addLine(lines, "console", "http://127.0.0.1:" + adminPorts.getFirst());
+        admin.firstUrl().ifPresent(url -> addLine(lines, "console", url));
         if (registry.urls() != null) {
             addLine(lines, "schemas", registry.urls());
         }
         addLine(lines, "produce", "echo hello | moldau produce greetings -b " + first);
         addLine(lines, "consume", "moldau consume greetings -b " + last);
         addLine(lines, "nodes", "moldau nodes list -b " + first);
-        addLine(lines, "health", "curl 127.0.0.1:%s/safe-to-stop".formatted(adminPorts.getFirst()));
+        admin.firstUrl()
+                .map(url -> url.replaceFirst("^http://", ""))
+                .ifPresent(url -> addLine(lines, "health", "curl %s/safe-to-stop".formatted(url)));
         addLine(
                 lines,
                 "pids",

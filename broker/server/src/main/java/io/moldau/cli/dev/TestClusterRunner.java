@@ -92,7 +92,9 @@ final class TestClusterRunner {
                             controlUrl,
                             cluster.schemaRegistryUrl());
             session.out()
-                    .println(asJson ? Json.of(fields) : banner(cluster, directory, controlUrl));
+                    .print(
+                            (asJson ? Json.of(fields) : banner(cluster, directory, controlUrl))
+                                    + "\n");
             session.out().flush();
             while (cluster.failure().isEmpty()) {
                 Thread.sleep(HEALTH_CHECK_INTERVAL);

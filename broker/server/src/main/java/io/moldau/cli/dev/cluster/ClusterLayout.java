@@ -76,7 +76,8 @@ final class ClusterLayout {
     private final List<String> peerAddresses;
     private final List<String> controlAddresses;
     private final String controlPassword;
-    private final RegistryAddresses registry;
+    private final HttpAddresses admin;
+    private final HttpAddresses registry;
 
     ClusterLayout(ClusterSpec spec, Path directory, PortReservations ports) {
         for (var name : spec.settings().keySet()) {
@@ -101,7 +102,8 @@ final class ClusterLayout {
                 isSecured()
                         ? reserve(ports, spec.ports().stream().map(_ -> 0).toList())
                         : clientAddresses;
-        registry = RegistryAddresses.of(spec.settings(), spec.nodeCount(), ports::reserve);
+        admin = HttpAddresses.ofAdmin(spec.settings(), spec.nodeCount(), ports::reserve);
+        registry = HttpAddresses.ofRegistry(spec.settings(), spec.nodeCount(), ports::reserve);
         controlPassword = isSecured() ? UUID.randomUUID().toString() : "";
     }
 
@@ -121,7 +123,7 @@ final class ClusterLayout {
         return clientAddresses;
     }
 
-    RegistryAddresses registry() {
+    HttpAddresses registry() {
         return registry;
     }
 
@@ -153,6 +155,7 @@ final class ClusterLayout {
         }
         settings.putAll(LocalStore.prepare(spec.settings(), directory));
 
+        settings.putAll(admin.settingsOf(id));
         settings.putAll(registry.settingsOf(id));
         settings.put("node.id", Integer.toString(id));
         settings.put("log.dirs", directory.resolve("node-" + id).toString());
