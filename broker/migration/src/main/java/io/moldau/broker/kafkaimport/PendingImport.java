@@ -107,6 +107,16 @@ public final class PendingImport {
         }
     }
 
+    /// Keeps the check of a completed import in effect for a quorum directory that replaces
+    /// another.
+    public static void copySource(Path quorum, Path replacement) throws IOException {
+        if (Files.exists(quorum.resolve(SOURCE_FILE))) {
+            DurableFiles.sync(
+                    Files.copy(quorum.resolve(SOURCE_FILE), replacement.resolve(SOURCE_FILE)));
+            DurableFiles.sync(replacement);
+        }
+    }
+
     static boolean isMarked(Path directory) {
         return Files.exists(directory.resolve(MARKER));
     }

@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.broker.app.RunningQuorum;
 import io.moldau.broker.app.directory.DataInspection;
 import io.moldau.broker.app.directory.NodeRecovery;
 import io.moldau.broker.app.exit.StartupException;
@@ -12,6 +13,7 @@ import io.moldau.cli.common.Confirmation;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.env.UnitFormat;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.decision.FeatureLevelException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -100,6 +102,9 @@ public final class RecoverCommand extends FormattedCommand {
             throws IOException, InterruptedException {
         boolean hasStore = ObjectStoreSetup.isConfigured(config);
         var plan = recovery.plan(kept, System.currentTimeMillis());
+        if (!dryRun) {
+            requireNoLeader(config, plan.source().image());
+        }
         var report =
                 new RecoveryReport(plan.source(), plan.result(), plan.offsets(), kept, hasStore);
         var json = report.asJson();
@@ -110,6 +115,16 @@ public final class RecoverCommand extends FormattedCommand {
             json.put("previousMetadata", recovery.recover(plan).toString());
         }
         finish(json, report.nextSteps(json.get("previousMetadata")));
+    }
+
+    /// The running nodes would exit when they reach the recovered one, which has older metadata.
+    private static void requireNoLeader(BrokerConfig config, ClusterImage image) {
+        var leader = RunningQuorum.findLeader(config, image);
+        if (leader.isPresent()) {
+            throw CliException.failure(
+                    "The cluster %s still runs and has a quorum leader at %s, so nothing was changed. To return this node to it, start the node, after 'moldau recover --rejoin' if its metadata is obsolete. To recover anyway, stop all other nodes. A copy of the cluster must not be able to reach the original."
+                            .formatted(image.clusterId(), leader.get()));
+        }
     }
 
     /// An unreachable store does not prevent a recovery, because the node asks again.

@@ -252,7 +252,7 @@ class StoreOwnershipTest {
 
         var result = CommandResult.of(recover);
 
-        assertThat(result.text()).contains("still runs", "nothing was changed");
+        assertThat(result.text()).contains("still runs and uses the store", "nothing was changed");
         assertThat(result.status()).isOne();
         assertThat(copy.resolve("quorum/quorum.properties")).hasContent(identity);
         awaitState("owned");

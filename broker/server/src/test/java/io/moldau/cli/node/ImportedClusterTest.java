@@ -453,6 +453,7 @@ class ImportedClusterTest {
         nodes.configure(1, "broker,controller", nodes.voters(1));
         nodes.start(1);
         nodes.stop(1);
+        CommandResult.of("recover --yes --data " + directory.resolve("node1")).assertSuccess();
         nodes.start(1);
         nodes.stop(1);
         var source = directory.resolve("node1/quorum/kafka-source");

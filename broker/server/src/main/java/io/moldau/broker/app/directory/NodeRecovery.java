@@ -3,6 +3,7 @@ package io.moldau.broker.app.directory;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.NodeDirectories;
+import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.env.Disk;
 import io.moldau.env.DurableFiles;
 import io.moldau.log.directory.LogName;
@@ -248,6 +249,7 @@ public final class NodeRecovery implements AutoCloseable {
             DurableFiles.write(
                     prepared.resolve(DirectoryGeneration.FILE), Files.readString(generation));
         }
+        PendingImport.copySource(quorum, prepared);
         var backup = config.metadataDir().resolve(BACKUP + identity.directoryId());
         DurableFiles.rename(quorum, backup);
         DurableFiles.rename(prepared, quorum);

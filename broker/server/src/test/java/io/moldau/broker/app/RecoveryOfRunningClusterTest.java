@@ -1,0 +1,43 @@
+package io.moldau.broker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.cli.CommandResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RecoveryOfRunningClusterTest {
+    @TempDir Path directory;
+
+    @Test
+    void aStoppedNodeIsNotRecoveredWhileItsQuorumHasALeader() throws Exception {
+        try (var nodes = new InProcessNodes()) {
+            nodes.startAll(
+                    3,
+                    id -> {
+                        var settings = new HashMap<>(nodes.joinSettings(id, 3));
+                        settings.put("node.id", Integer.toString(id));
+                        return DataFixture.settings(settings, directory.resolve("data" + id));
+                    });
+            await().until(() -> nodes.areReady(3));
+            nodes.stop(3);
+            nodes.commands().run("topics create later -r 1");
+            var identity = directory.resolve("data3/quorum/quorum.properties");
+            var before = Files.readString(identity);
+            var recover = "recover --yes --data " + directory.resolve("data3");
+
+            var result = CommandResult.of(recover);
+
+            assertThat(result.text()).contains("has a quorum leader", "nothing was changed");
+            assertThat(result.status()).isOne();
+            assertThat(identity).hasContent(before);
+            nodes.kill(2);
+            nodes.kill(1);
+            CommandResult.of(recover).assertSuccess();
+        }
+    }
+}
