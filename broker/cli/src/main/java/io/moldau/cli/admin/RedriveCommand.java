@@ -49,6 +49,13 @@ final class RedriveCommand extends AdminCommand {
     @Option(names = "--execute", description = "send the records")
     private boolean execute;
 
+    @Option(
+            names = "--unconfirmed",
+            paramLabel = "send|skip",
+            description =
+                    "what to do with the last records of an interrupted run if it is no longer known whether they were sent")
+    private RedriveRun.Unconfirmed unconfirmed;
+
     /// The counts of one source partition.
     private static final class Counts {
         long records;
@@ -68,7 +75,9 @@ final class RedriveCommand extends AdminCommand {
         try (var cluster = new ConnectedCluster(admin, client())) {
             var run =
                     RedriveRun.start(
-                            cluster, new RedriveRun.Options(group, deadLetterTopic, all, execute));
+                            cluster,
+                            new RedriveRun.Options(
+                                    group, deadLetterTopic, all, execute, unconfirmed));
             printOmission(
                     OfflinePartitions.ofKnown(admin, run.offline()),
                     "Dead letters there are left for a later run.");
@@ -126,8 +135,12 @@ final class RedriveCommand extends AdminCommand {
         print(table, "%s has no new dead letters of group %s.".formatted(deadLetterTopic, group));
         if (alreadySent > 0) {
             printNotice(
-                    "Skipped %s that an interrupted run has sent."
-                            .formatted(Words.count(alreadySent, "record")));
+                    "Skipped %s that an interrupted run %s sent."
+                            .formatted(
+                                    Words.count(alreadySent, "record"),
+                                    unconfirmed == RedriveRun.Unconfirmed.SKIP
+                                            ? "may have"
+                                            : "has"));
         }
         if (counts.values().stream().anyMatch(each -> each.unavailable > 0)) {
             printNotice(

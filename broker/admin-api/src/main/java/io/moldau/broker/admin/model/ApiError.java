@@ -37,4 +37,7 @@ public record ApiError(String code, String message) {
 
     /// Status 409: a later redrive of the group has replaced this one.
     public static final String REDRIVE_CONFLICT = "REDRIVE_CONFLICT";
+
+    /// Status 409: it is no longer known which records an interrupted redrive has sent.
+    public static final String REDRIVE_UNCONFIRMED = "REDRIVE_UNCONFIRMED";
 }

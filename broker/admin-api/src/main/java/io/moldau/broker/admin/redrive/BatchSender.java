@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.redrive;
 
+import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.admin.operation.ManagedCluster;
 import io.moldau.broker.admin.route.ApiException;
@@ -39,8 +40,12 @@ final class BatchSender {
     /// Removes the records that an interrupted run has sent from the batch.
     ///
     /// @return the attempt for the remaining records
+    /// @throws ApiException if it is unknown whether a record was sent, and the user has not chosen
     static RedriveAttempt removeSent(
-            ManagedCluster cluster, RedriveAttempt interrupted, RedriveBatch batch) {
+            ManagedCluster cluster,
+            RedriveRun.Options options,
+            RedriveAttempt interrupted,
+            RedriveBatch batch) {
         var timestampsMs = new TreeSet<Long>();
         var destinations = new LinkedHashMap<>(interrupted.destinations());
         for (var entry : destinations.entrySet()) {
@@ -53,13 +58,20 @@ final class BatchSender {
             if (destination.producer() == null) {
                 timestampsMs.addAll(
                         sent.removeByContent(unsent.values(), interrupted.timestampsMs()));
+                if (!unsent.isEmpty() && !sent.isLogComplete()) {
+                    onUnconfirmed(options, entry.getKey(), batch);
+                }
                 continue;
             }
             // The records that have become unavailable give their sequence numbers to the next
             // ones.
             var letters = destination.letters();
-            var arrived = letters.subList(0, Math.min(sent.count(), letters.size()));
+            var arrivals = sent.arrivals();
+            var arrived = letters.subList(0, Math.min(arrivals.count(), letters.size()));
             arrived.forEach(unsent::remove);
+            if (!unsent.isEmpty() && !arrivals.isExact()) {
+                onUnconfirmed(options, entry.getKey(), batch);
+            }
             entry.setValue(
                     new RedriveAttempt.Destination(
                             destination.logEnd(),
@@ -69,6 +81,28 @@ final class BatchSender {
         }
         return new RedriveAttempt(
                 interrupted.startOffset(), interrupted.nextOffset(), timestampsMs, destinations);
+    }
+
+    private static void onUnconfirmed(
+            RedriveRun.Options options, TopicPartition partition, RedriveBatch batch) {
+        var records = batch.recordsOf(partition);
+        if (options.unconfirmed() == null) {
+            throw new ApiException(
+                    409,
+                    ApiError.REDRIVE_UNCONFIRMED,
+                    ("An interrupted redrive may have sent %s to %s (offsets %s to %s of %s). Retention or compaction has since removed what would show that."
+                                    + " Run 'moldau groups redrive %s --execute' with --unconfirmed send, which can send a record twice, or with --unconfirmed skip, which can leave one unsent.")
+                            .formatted(
+                                    records.size() == 1 ? "1 record" : records.size() + " records",
+                                    partition,
+                                    records.firstKey(),
+                                    records.lastKey(),
+                                    options.topic(),
+                                    options.group()));
+        }
+        if (options.unconfirmed() == RedriveRun.Unconfirmed.SKIP) {
+            records.clear();
+        }
     }
 
     /// @param source the partition of the dead-letter topic

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// One redrive of a share group's dead letters, in steps. It stops at the end offsets of its start,
 /// so that a record that fails again is not sent in a loop.
@@ -26,17 +27,31 @@ public final class RedriveRun {
     /// A step starts no further read after this time.
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
+    /// What to do with the records of an interrupted run if it is no longer known whether they have
+    /// arrived.
+    public enum Unconfirmed {
+        SEND,
+        SKIP
+    }
+
     /// @param topic the dead-letter topic
     /// @param includesHandled whether to start before the dead letters that earlier runs have
     ///   handled
     /// @param execute false to count the records without any change
-    public record Options(String group, String topic, boolean includesHandled, boolean execute) {}
+    /// @param unconfirmed null to fail at such records
+    public record Options(
+            String group,
+            String topic,
+            boolean includesHandled,
+            boolean execute,
+            @Nullable Unconfirmed unconfirmed) {}
 
     /// The counts are by the partition of the record.
     ///
     /// @param records those that were sent, or would be
     /// @param unavailable the dead letters that were skipped because their record cannot be sent
-    /// @param alreadySent the records that an interrupted run has sent
+    /// @param alreadySent the records that an interrupted run has sent, and the skipped
+    ///   [Unconfirmed] ones
     /// @param unverified the records that are other ones if their topic was recreated
     public record Step(
             Map<TopicPartition, Integer> records,
@@ -168,7 +183,9 @@ public final class RedriveRun {
                         : readInterrupted(cluster, span, interrupted, batch);
         int available = batch.size();
         var resumed =
-                interrupted == null ? null : BatchSender.removeSent(cluster, interrupted, batch);
+                interrupted == null
+                        ? null
+                        : BatchSender.removeSent(cluster, options, interrupted, batch);
         if (options.execute()) {
             sender.send(cluster, span.partition(), batch, next, resumed);
         }

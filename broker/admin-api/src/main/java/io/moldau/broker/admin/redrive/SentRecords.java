@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -23,28 +24,63 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record SentRecords(
         ManagedCluster cluster, TopicPartition partition, RedriveAttempt.Destination destination) {
-    /// Returns how many records of the producer the partition has committed.
-    ///
+    /// @param count how many records of the producer the partition has committed
+    /// @param isExact false if more may have arrived and been removed since
+    record Arrivals(int count, boolean isExact) {}
+
     /// It reads the log, because the leader's producer state expires, and includes batches that a
-    /// failover can still remove. Compaction keeps a producer's last batch, but retention does not.
-    int count() {
+    /// failover can still remove. Compaction keeps a producer's last batch until that state
+    /// expires, and retention does not keep it.
+    Arrivals arrivals() {
         var producer = Objects.requireNonNull(destination.producer());
         var requests = new ClusterRequests(cluster);
         var span = written();
-        int count = span.from() > destination.logEnd() ? countInProducerState(producer) : 0;
+        boolean isTrimmed = span.from() > destination.logEnd();
+        // Whether offsets are missing after the last batch that was found.
+        boolean hasGap = isTrimmed;
+        int count = 0;
         long offset = span.from();
         while (offset < span.to() && count < destination.letters().size()) {
             long from = offset;
             for (var batch : requests.fetch(partition, offset).batches()) {
+                hasGap |= batch.baseOffset() > offset;
                 offset = batch.nextOffset();
                 if (batch.producerId() == producer.producerId()
                         && batch.producerEpoch() == producer.epoch()) {
                     count = Math.max(count, batch.lastSequence() + 1);
+                    hasGap = false;
                 }
             }
             span.requireAdvance(from, offset);
         }
-        return count;
+        if (!hasGap || count >= destination.letters().size()) {
+            return new Arrivals(count, true);
+        }
+        var known = countInProducerState(producer);
+        return new Arrivals(
+                isTrimmed ? Math.max(count, known.orElse(0)) : count, known.isPresent());
+    }
+
+    /// For an attempt of version 0.3.0: returns true if the partition still has every record that
+    /// it has received since.
+    boolean isLogComplete() {
+        var span = written();
+        if (span.from() > destination.logEnd()) {
+            return false;
+        }
+        for (long offset = span.from(); offset < span.to(); ) {
+            long from = offset;
+            for (var batch : new ClusterRequests(cluster).fetch(partition, offset).batches()) {
+                var records = batch.countOrNull();
+                if (batch.baseOffset() > offset
+                        || (records != null && records < batch.nextOffset() - batch.baseOffset())) {
+                    return false;
+                }
+                offset = batch.nextOffset();
+            }
+            span.requireAdvance(from, offset);
+        }
+        return true;
     }
 
     /// Returns the offsets that the partition has received since the attempt began.
@@ -55,7 +91,8 @@ record SentRecords(
         return new OffsetSpan(partition, start, end).startingAt(destination.logEnd());
     }
 
-    private int countInProducerState(ProducerEpoch producer) {
+    /// Returns empty if the leader does not know the producer.
+    private OptionalInt countInProducerState(ProducerEpoch producer) {
         var topic =
                 new DescribeProducersRequestData.TopicRequest()
                         .setName(partition.topic())
@@ -80,12 +117,12 @@ record SentRecords(
                                 throw ClusterRequests.failureOf(partition, state.errorCode());
                             }
                             return state.activeProducers().stream()
-                                    .filter(each ->
-                                            each.producerId() == producer.producerId()
-                                                    && each.producerEpoch() == producer.epoch())
-                                    .mapToInt(each -> each.lastSequence() + 1)
-                                    .findFirst()
-                                    .orElse(0);
+                                    .filter(each -> each.producerId() == producer.producerId())
+                                    .mapToInt(each ->
+                                            each.producerEpoch() == producer.epoch()
+                                                    ? each.lastSequence() + 1
+                                                    : 0)
+                                    .findFirst();
                         });
     }
 

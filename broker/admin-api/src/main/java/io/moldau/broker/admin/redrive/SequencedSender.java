@@ -97,7 +97,7 @@ final class SequencedSender {
     private int awaitArrivals() {
         long startNanos = System.nanoTime();
         do {
-            int count = new SentRecords(cluster, partition, destination).count();
+            int count = new SentRecords(cluster, partition, destination).arrivals().count();
             if (count > next) {
                 return count;
             }
