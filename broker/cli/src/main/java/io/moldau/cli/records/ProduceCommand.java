@@ -16,12 +16,9 @@ import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.ProducerLeaderWatch;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Words;
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,10 +142,7 @@ public final class ProduceCommand extends MoldauCommand {
                     "use the partitions that json and csv name, instead of selecting them by key")
     private boolean keepsPartitions;
 
-    @Option(
-            names = "--new-timestamps",
-            description = "use the current time instead of the timestamps of json and csv")
-    private boolean hasNewTimestamps;
+    @Mixin private ImportOptions importOptions;
 
     @Option(
             names = "--dry-run",
@@ -157,6 +151,8 @@ public final class ProduceCommand extends MoldauCommand {
 
     @Mixin private EncodingOptions encoding;
 
+    private ProduceInput source;
+    private ImportRetention retention;
     private InputRecord.Encoders encoders;
     private byte @Nullable [] commonKey;
     private List<Header> commonHeaders;
@@ -185,6 +181,15 @@ public final class ProduceCommand extends MoldauCommand {
             commonKey = key == null ? null : encoders.key().encodeText(key);
             commonHeaders = parsedHeaders();
             client.checkConnection(properties);
+            // Other lines are sent as they are read, also from a redirected file.
+            source =
+                    isImport()
+                            ? ProduceInput.of(file, session().in())
+                            : new ProduceInput(file, session().in(), -1);
+            retention =
+                    isImport()
+                            ? importOptions.retention(client, topic)
+                            : ImportRetention.unlimited(topic);
             return isDryRun ? dryRun(properties) : produce(properties);
         }
     }
@@ -198,7 +203,7 @@ public final class ProduceCommand extends MoldauCommand {
         boolean isCompressed = !"none".equals(properties.get("compression.type"));
         long valid = 0;
         int invalid = 0;
-        try (var in = open()) {
+        try (var in = source.open()) {
             var reader = reader(in);
             while (invalid < REPORTED_LINES_MAX) {
                 try {
@@ -209,6 +214,7 @@ public final class ProduceCommand extends MoldauCommand {
                     if (!input.isUncommitted()) {
                         var record = record(limits::partitionCount, input);
                         limits.check(record, isCompressed ? 0 : batchBytes(record));
+                        retention.add(record);
                         valid++;
                     }
                 } catch (CodecException failure) {
@@ -230,6 +236,7 @@ public final class ProduceCommand extends MoldauCommand {
                                     invalid == REPORTED_LINES_MAX ? "At least " : "",
                                     Words.count(invalid, "record")));
         }
+        retention.requireKept(this::printNotice);
         printNotice(
                 "%s can be sent to %s. No record was sent."
                         .formatted(Words.count(valid, "record"), topic));
@@ -245,9 +252,8 @@ public final class ProduceCommand extends MoldauCommand {
 
     private int produce(Properties properties) throws IOException {
         try (var producer = ByteClients.producer(properties)) {
-            // A pipe can be read only once.
-            long total = file != null && Files.isRegularFile(file) ? check(producer) : -1;
-            try (var in = open();
+            long total = source.isRepeatable() ? check(producer) : -1;
+            try (var in = source.open();
                     var leaders = new ProducerLeaderWatch(session(), producer, topic, partition)) {
                 send(producer, leaders, reader(in), total);
             }
@@ -255,8 +261,12 @@ public final class ProduceCommand extends MoldauCommand {
         return ExitStatus.OK;
     }
 
+    /// Whether the input has stored records, with their timestamps and partitions.
+    private boolean isImport() {
+        return format == Format.JSON || format == Format.CSV;
+    }
+
     private void checkOptions() {
-        boolean hasPositions = format == Format.JSON || format == Format.CSV;
         require(key == null || delimiter == null, "Use either --key or --key-delimiter.");
         require(
                 format == Format.LINES || (key == null && delimiter == null && !emptyIsNull),
@@ -268,8 +278,8 @@ public final class ProduceCommand extends MoldauCommand {
                 csvDelimiter == null || format == Format.CSV || format == Format.CSV_ROWS,
                 "--csv-delimiter needs --format csv or csv-rows.");
         require(
-                hasPositions || !(keepsPartitions || hasNewTimestamps),
-                "--keep-partitions and --new-timestamps need --format json or csv.");
+                isImport() || !(keepsPartitions || importOptions.isSet()),
+                "--keep-partitions, --new-timestamps and --accept-expiry need --format json or csv.");
         require(
                 partition == null || !keepsPartitions,
                 "Use either --partition or --keep-partitions.");
@@ -292,14 +302,6 @@ public final class ProduceCommand extends MoldauCommand {
         }
     }
 
-    private InputStream open() {
-        try {
-            return file == null ? session().in() : new FileInputStream(file.toFile());
-        } catch (FileNotFoundException unreadable) {
-            throw CliException.usage("Cannot read %s.".formatted(unreadable.getMessage()));
-        }
-    }
-
     private RecordReader reader(InputStream in) throws IOException {
         return switch (format) {
             case LINES -> new LineRecordReader(in, delimiter, emptyIsNull, encoders);
@@ -311,17 +313,21 @@ public final class ProduceCommand extends MoldauCommand {
 
     /// Reads the whole file, and returns the number of records to send.
     private long check(KafkaProducer<byte[], byte[]> producer) throws IOException {
-        try (var in = open()) {
+        try (var in = source.open()) {
             var reader = reader(in);
             long count = 0;
             try {
                 for (var input = reader.next(); input != null; input = reader.next()) {
-                    var _ = record(() -> producer.partitionsFor(topic).size(), input);
-                    count += input.isUncommitted() ? 0 : 1;
+                    var record = record(() -> producer.partitionsFor(topic).size(), input);
+                    if (!input.isUncommitted()) {
+                        retention.add(record);
+                        count++;
+                    }
                 }
             } catch (CodecException invalid) {
                 throw invalidInput(reader, invalid, 0);
             }
+            retention.requireKept(this::printNotice);
             printNoticeOf(reader);
             return count;
         }
@@ -356,10 +362,11 @@ public final class ProduceCommand extends MoldauCommand {
                 if (input.isUncommitted()) {
                     skipped++;
                 } else {
-                    var _ =
-                            producer.send(
-                                    record(() -> producer.partitionsFor(topic).size(), input),
-                                    onResult);
+                    var record = record(() -> producer.partitionsFor(topic).size(), input);
+                    if (total < 0) {
+                        retention.requireKept(record);
+                    }
+                    var _ = producer.send(record, onResult);
                     if (firstFailure.get() == null) {
                         leaders.afterSend();
                     }
@@ -444,7 +451,7 @@ public final class ProduceCommand extends MoldauCommand {
                 new ProducerRecord<>(
                         topic,
                         target,
-                        hasNewTimestamps ? null : input.timestampMs(),
+                        importOptions.timestampMs(input.timestampMs()),
                         key == null ? input.key() : commonKey,
                         input.value(),
                         input.headers());

@@ -9,12 +9,12 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.ProducerLeaderWatch;
+import io.moldau.cli.records.ImportOptions;
 import io.moldau.cli.text.Table;
 import io.moldau.env.Disk;
 import io.moldau.env.UnitFormat;
 import io.moldau.log.layout.StrayLog;
 import io.moldau.log.layout.StrayRecords;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,16 +149,21 @@ public final class StraysCommand extends CommandGroup {
                 description = "partition to produce to; by default the record key selects it")
         private Integer partition;
 
+        @Mixin private ImportOptions importOptions;
+
         private final AtomicReference<Exception> failure = new AtomicReference<>();
         private long sent;
 
         @Override
-        protected int run() throws IOException {
+        protected int run() throws Exception {
             var absolute = path.toAbsolutePath().normalize();
             var stray =
                     find(absolute, StrayLog.in(Disk.system(), absolute.resolve("..").normalize()));
             var settings = client.properties(Map.of());
             client.checkConnection(settings);
+            var retention = importOptions.retention(client, topic);
+            var _ = StrayRecords.forEach(stray, record -> retention.add(copyOf(record)));
+            retention.requireKept(this::printNotice);
             List<Path> corrupt;
             try (var producer = ByteClients.producer(settings);
                     var leaders = new ProducerLeaderWatch(session(), producer, topic, partition)) {
@@ -182,16 +187,18 @@ public final class StraysCommand extends CommandGroup {
             return ExitStatus.OK;
         }
 
+        private ProducerRecord<byte[], byte[]> copyOf(Record record) {
+            return new ProducerRecord<>(
+                    topic,
+                    partition,
+                    importOptions.timestampMs(record.timestamp() < 0 ? null : record.timestamp()),
+                    Utils.toNullableArray(record.key()),
+                    Utils.toNullableArray(record.value()),
+                    List.of(record.headers()));
+        }
+
         private void send(KafkaProducer<byte[], byte[]> producer, Record record) {
-            var copy =
-                    new ProducerRecord<>(
-                            topic,
-                            partition,
-                            record.timestamp() < 0 ? null : record.timestamp(),
-                            Utils.toNullableArray(record.key()),
-                            Utils.toNullableArray(record.value()),
-                            List.of(record.headers()));
-            var _ = producer.send(copy, (_, error) -> failure.compareAndSet(null, error));
+            var _ = producer.send(copyOf(record), (_, error) -> failure.compareAndSet(null, error));
             sent++;
         }
 

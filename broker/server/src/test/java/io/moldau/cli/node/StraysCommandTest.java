@@ -3,6 +3,7 @@ package io.moldau.cli.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.TestNodes;
+import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
 import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
@@ -129,6 +130,30 @@ class StraysCommandTest {
         }
         assertThat(output()).contains("Produced 2 records", segment.toString());
         assertThat(segment).hasBinaryContent(bytes.toByteArray());
+    }
+
+    @Test
+    void replaysNothingIfRetentionWouldDeleteARecordAtOnce(@TempDir Path nodeData)
+            throws IOException {
+        var old = new SimpleRecord(1_000, "old".getBytes(StandardCharsets.UTF_8));
+        Files.write(
+                strays.getFirst().resolve("00000000000000000000.log"),
+                Utils.toArray(
+                        MemoryRecords.withRecords(Compression.NONE, record("new"), old).buffer()));
+
+        try (var node = TestNodes.standalone(nodeData)) {
+            node.commands().run("topics create recovered --partitions 1");
+            var replay = "strays replay %s recovered".formatted(strays.getFirst());
+
+            var refused = CommandResult.of(replay + " -b " + node.bootstrap());
+
+            assertThat(refused.status()).isEqualTo(ExitStatus.FAILURE);
+            assertThat(refused.text()).contains("retention.ms", "No record was sent");
+            node.commands().run(replay + " --new-timestamps");
+            assertThat(node.commands().run("consume recovered --exit -f %T\\n"))
+                    .hasSize(2)
+                    .doesNotContain("1000");
+        }
     }
 
     @Test

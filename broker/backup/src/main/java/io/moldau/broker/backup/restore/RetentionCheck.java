@@ -1,7 +1,7 @@
 package io.moldau.broker.backup.restore;
 
 import io.moldau.broker.backup.format.BackupException;
-import io.moldau.env.UnitFormat;
+import io.moldau.broker.setting.RetentionRule;
 import io.moldau.log.LogConfig;
 import io.moldau.proto.backup.ExpiredRecords;
 import java.io.IOException;
@@ -18,22 +18,16 @@ import org.apache.kafka.common.config.TopicConfig;
 final class RetentionCheck {
     private static final int TOPICS_SHOWN = 5;
 
-    /// How long after the restore its records must remain.
-    private static final long MARGIN_MS = 3_600_000;
-
-    /// A low rate of downloads, from which the end of the restore is estimated.
-    private static final long DOWNLOAD_BYTES_PER_MS = 20_000;
-
     private final RestoreRequest request;
     private final long nowMs;
-    private final long horizonMs;
+    private final long endMs;
     private final List<String> warnings;
     private final List<String> objections = new ArrayList<>();
 
     RetentionCheck(RestoreRequest request, long nowMs, long downloadBytes, List<String> warnings) {
         this.request = request;
         this.nowMs = nowMs;
-        this.horizonMs = nowMs + downloadBytes / DOWNLOAD_BYTES_PER_MS + MARGIN_MS;
+        this.endMs = RetentionRule.endMs(nowMs, downloadBytes);
         this.warnings = warnings;
     }
 
@@ -66,34 +60,14 @@ final class RetentionCheck {
                 }
             }
         }
-        if (config.retentionMs() >= 0 && oldestMs <= horizonMs - config.retentionMs()) {
-            long remainingMs = oldestMs + config.retentionMs() - nowMs;
-            decide(
-                    name,
-                    TopicConfig.RETENTION_MS_CONFIG,
-                    configs,
-                    newestMs <= horizonMs - MARGIN_MS - config.retentionMs(),
-                    "The oldest records of %s are %s old, so its retention.ms of %s deletes them %s."
-                            .formatted(
-                                    name,
-                                    UnitFormat.duration(Math.max(0, nowMs - oldestMs)),
-                                    UnitFormat.duration(config.retentionMs()),
-                                    remainingMs < 1_000
-                                            ? "right after the restore"
-                                            : "in " + UnitFormat.duration(remainingMs)));
-        }
-        if (config.retentionBytes() >= 0 && largestBytes > config.retentionBytes()) {
-            decide(
-                    name,
-                    TopicConfig.RETENTION_BYTES_CONFIG,
-                    configs,
-                    false,
-                    "A partition of %s has %s, so its retention.bytes of %s deletes the oldest records."
-                            .formatted(
-                                    name,
-                                    UnitFormat.size(largestBytes),
-                                    UnitFormat.size(config.retentionBytes())));
-        }
+        var rule = new RetentionRule(name, config.retentionMs(), config.retentionBytes());
+        boolean deletesAll = rule.hasExpiredAt(newestMs, endMs);
+        rule.checkAge(oldestMs, nowMs, endMs, "restore")
+                .ifPresent(effect ->
+                        decide(name, TopicConfig.RETENTION_MS_CONFIG, configs, deletesAll, effect));
+        rule.checkSize(largestBytes)
+                .ifPresent(effect ->
+                        decide(name, TopicConfig.RETENTION_BYTES_CONFIG, configs, false, effect));
     }
 
     private void decide(
