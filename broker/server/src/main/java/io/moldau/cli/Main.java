@@ -221,10 +221,13 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
     ///
     /// @return the exit status, see docs/reference/commands.md
     public static int run(CliSession session, String... args) {
-        if (new KafkaToolArgs(List.of(args)).isKafkaTool()) {
-            return runKafkaTool(session, args);
-        }
-        return execute(session, args);
+        int status =
+                new KafkaToolArgs(List.of(args)).isKafkaTool()
+                        ? runKafkaTool(session, args)
+                        : execute(session, args);
+        return status == ExitStatus.OK && session.hasIncompleteOutput()
+                ? reportFailure(session, CliSession.incompleteOutput())
+                : status;
     }
 
     /// Returns the command line with all subcommands, including those of other modules.

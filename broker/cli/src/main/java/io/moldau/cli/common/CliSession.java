@@ -7,13 +7,9 @@ import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.function.IntSupplier;
 
 /// The standard streams of one command, and whether its output is a terminal.
 ///
@@ -23,19 +19,21 @@ import java.util.function.IntSupplier;
 /// @param rawOut standard output for records, which pass unchanged, and for Moldau's own escape
 ///   sequences
 /// @param terminal whether standard output is a terminal
-/// @param unread the number of unread bytes in the standard output pipe; 0 if it is not a pipe
+/// @param target what standard output is connected to
 public record CliSession(
-        InputStream in, PrintStream rawOut, PrintStream err, boolean terminal, IntSupplier unread) {
+        InputStream in,
+        PrintStream rawOut,
+        PrintStream err,
+        boolean terminal,
+        OutputTarget target) {
     private static final int BUFFER_BYTES = 1 << 16;
-    private static final int FILE_TYPE = 0170000;
-    private static final int PIPE = 0010000;
 
     public CliSession {
         err = new TextOutput(err);
     }
 
     public CliSession(InputStream in, PrintStream out, PrintStream err, boolean terminal) {
-        this(in, out, err, terminal, () -> 0);
+        this(in, out, err, terminal, OutputTarget.DIRECT);
     }
 
     public TextOutput out() {
@@ -44,7 +42,7 @@ public record CliSession(
 
     /// Returns this session for a command whose standard output must have only its result.
     public CliSession withoutTerminal() {
-        return new CliSession(in, rawOut, err, false, unread);
+        return new CliSession(in, rawOut, err, false, target);
     }
 
     /// Returns a session with the standard streams of this process.
@@ -55,25 +53,18 @@ public record CliSession(
                 stream(FileDescriptor.out, terminal),
                 stream(FileDescriptor.err, true),
                 terminal,
-                isPipe() ? CliSession::unreadInPipe : () -> 0);
+                ProcessOutput.find());
     }
 
-    private static boolean isPipe() {
-        try {
-            int mode = (int) Files.getAttribute(Path.of("/dev/fd/1"), "unix:mode");
-            return (mode & FILE_TYPE) == PIPE;
-        } catch (IOException | UnsupportedOperationException unknown) {
-            return false;
-        }
+    /// Flushes standard output, and returns true if some of it was lost. A reading process that
+    /// closes its pipe has chosen that.
+    public boolean hasIncompleteOutput() {
+        return rawOut.checkError() && !target.isAbandoned();
     }
 
-    /// The kernel reports the number of unread bytes at both ends of a pipe.
-    private static int unreadInPipe() {
-        try {
-            return new FileInputStream(FileDescriptor.out).available();
-        } catch (IOException unknown) {
-            return 0;
-        }
+    public static CliException incompleteOutput() {
+        return CliException.failure(
+                "Cannot write to standard output, so the output is incomplete. Check that it is open and that its disk has space.");
     }
 
     private static PrintStream stream(FileDescriptor descriptor, boolean autoFlush) {

@@ -83,7 +83,7 @@ final class KafkaConsoleConsumer {
                 .ifPresent(name -> properties.put("value.deserializer", name));
         properties.putAll(args.properties("--property", "--formatter-property"));
         format = new ConsoleRecordFormat(properties);
-        out = new RecordOutput(session.rawOut(), session.unread());
+        out = new RecordOutput(session);
     }
 
     int run(ClientOptions client) throws IOException {
@@ -92,8 +92,10 @@ final class KafkaConsoleConsumer {
                 settings.containsKey("group.id")
                         && !args.has("--partition")
                         && !args.has("--offset");
+        // A commit after --offset would pass the records before it.
         boolean commits =
                 settings.containsKey("group.id")
+                        && !args.has("--offset")
                         && !"false".equals(settings.get("enable.auto.commit"));
         // Automatic commits would include records that were fetched but not printed.
         settings.put("enable.auto.commit", "false");
@@ -112,7 +114,8 @@ final class KafkaConsoleConsumer {
             } finally {
                 out.flush();
                 if (progress != null) {
-                    progress.commit(out.isClosed() ? out.consumed() : out.written());
+                    out.awaitReader(shutdown);
+                    progress.commit(out.delivered());
                 }
             }
             session.err().println("Processed a total of %s messages".formatted(count));
@@ -241,7 +244,7 @@ final class KafkaConsoleConsumer {
         out.flush();
         if (progress != null) {
             progress.onCaughtUp(out.written());
-            progress.commit(out.consumed());
+            progress.commit(out.delivered());
         }
     }
 

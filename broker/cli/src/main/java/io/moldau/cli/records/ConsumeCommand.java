@@ -120,6 +120,17 @@ public final class ConsumeCommand extends MoldauCommand {
             description = "where to search (default: all)")
     private SearchScope searchScope;
 
+    @Option(
+            names = "--skip-unmatched",
+            description = "let a group's offsets pass the records that --filter or --search omits")
+    private boolean skipsUnmatched;
+
+    @Option(
+            names = "--skip-undecodable",
+            description =
+                    "let a group pass a record that cannot be printed, instead of stopping; --share rejects it")
+    private boolean skipsUndecodable;
+
     @Mixin private FormatOptions formats;
 
     private final PollLimit pollLimit = new PollLimit();
@@ -152,10 +163,12 @@ public final class ConsumeCommand extends MoldauCommand {
         try (var registry = formats.registry(settings)) {
             var printer =
                     new RecordPrinter(session(), outputFormat, text, selector, formats, registry);
-            return shareGroup == null
-                    ? consume(printer)
-                    : new ShareConsumption(client, shareGroup, List.copyOf(topics), session())
-                            .run(printer, count, exitAtEnd);
+            if (shareGroup == null) {
+                return consume(printer);
+            }
+            printer.onMovingGroup(skipsUndecodable);
+            return new ShareConsumption(client, shareGroup, List.copyOf(topics), session(), printer)
+                    .run(count, exitAtEnd);
         }
     }
 
@@ -179,12 +192,19 @@ public final class ConsumeCommand extends MoldauCommand {
             defaults.put("group.id", group);
         }
         var properties = client.properties(defaults);
+        // A commit after --offset would pass the records before it.
         boolean commits =
                 group != null
                         || (properties.containsKey("group.id")
+                                && startPosition == null
                                 && !"false".equals(properties.get("enable.auto.commit")));
+        if (commits && (filter != null || search != null) && !skipsUnmatched) {
+            throw CliException.usage(
+                    "With --filter or --search, group %s would lose the records that do not match. Read without the group, or add --skip-unmatched to commit their offsets too."
+                            .formatted(properties.get("group.id")));
+        }
         if (commits) {
-            printer.onCommittingOffsets();
+            printer.onMovingGroup(skipsUndecodable);
         }
         // Automatic commits would include records that were fetched but not printed.
         properties.put("enable.auto.commit", "false");
@@ -194,7 +214,7 @@ public final class ConsumeCommand extends MoldauCommand {
                         new KafkaConsumer<>(
                                 properties, pollLimit.deserializer(), pollLimit.deserializer())) {
             shutdown.watch(consumer);
-            var out = new RecordOutput(session().rawOut(), session().unread());
+            var out = new RecordOutput(session());
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;
             try {
                 consume(consumer, target, printer, out, progress);
@@ -208,7 +228,8 @@ public final class ConsumeCommand extends MoldauCommand {
             } finally {
                 out.flush();
                 if (progress != null) {
-                    progress.commit(out.isClosed() ? out.consumed() : out.written());
+                    out.awaitReader(shutdown);
+                    progress.commit(out.delivered());
                 }
             }
             return printer.finish();
@@ -264,7 +285,7 @@ public final class ConsumeCommand extends MoldauCommand {
             }
             if (progress != null) {
                 progress.onCaughtUp(out.written());
-                progress.commit(out.consumed());
+                progress.commit(out.delivered());
             }
         }
         if (progress != null) {

@@ -1,12 +1,15 @@
 package io.moldau.cli.records;
 
+import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.OutputTarget;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntSupplier;
+import java.util.function.BooleanSupplier;
 
-/// Writes records to standard output and tracks how many bytes the reading process has consumed.
+/// Writes records to standard output and tracks how many bytes have been delivered: read from a
+/// pipe, or synced to a file.
 ///
 /// `head` reads everything in the pipe, prints some of it and exits. The first records are
 /// therefore flushed one at a time, so that it reads no more records than it prints.
@@ -14,17 +17,27 @@ public final class RecordOutput extends OutputStream {
     private static final int INDIVIDUALLY_FLUSHED_RECORDS = 1000;
     private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(2);
     private static final Duration POLL_INTERVAL = Duration.ofNanos(20_000);
+    private static final Duration SLOW_POLL_INTERVAL = Duration.ofMillis(2);
+
+    /// Below the time that [ConsumerShutdown] allows for the commit after a signal.
+    private static final Duration SIGNAL_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration NOTICE_DELAY = Duration.ofSeconds(10);
 
     private final PrintStream out;
-    private final IntSupplier unread;
+    private final PrintStream err;
+    private final OutputTarget target;
     private long written;
     private long flushed;
+    private long synced;
     private int records;
+    private boolean isAbandoned;
+    private boolean hasFailedSync;
 
-    /// @param unread the number of bytes that are still in the pipe; 0 if that is unknown
-    public RecordOutput(PrintStream out, IntSupplier unread) {
-        this.out = out;
-        this.unread = unread;
+    public RecordOutput(CliSession session) {
+        out = session.rawOut();
+        err = session.err();
+        target = session.target();
     }
 
     @Override
@@ -41,16 +54,56 @@ public final class RecordOutput extends OutputStream {
 
     /// Marks the end of a record.
     ///
-    /// @return the byte position of its end, comparable with [#consumed()]
+    /// @return the byte position of its end, comparable with [#delivered()]
     public long endRecord() {
         if (records++ < INDIVIDUALLY_FLUSHED_RECORDS) {
             flush();
-            long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-            while (unread.getAsInt() > 0 && System.nanoTime() < deadline) {
-                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            }
+            awaitFastReader();
         }
         return written;
+    }
+
+    private void awaitFastReader() {
+        var isLate = after(DRAIN_TIMEOUT);
+        while (target.unread() > 0 && !isLate.getAsBoolean()) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    private static BooleanSupplier after(Duration timeout) {
+        long startNanos = System.nanoTime();
+        return () -> System.nanoTime() - startNanos > timeout.toNanos();
+    }
+
+    /// Waits until the reading process has read everything or has gone.
+    ///
+    /// @return false if neither has happened within the timeout
+    boolean awaitReader(Duration timeout, ConsumerShutdown shutdown) {
+        flush();
+        awaitFastReader();
+        var isLate = after(timeout);
+        var isLateForSignal = after(SIGNAL_TIMEOUT);
+        while (target.unread() > 0 && !isClosed()) {
+            if (isLate.getAsBoolean()
+                    || (shutdown.isRequested() && isLateForSignal.getAsBoolean())) {
+                return false;
+            }
+            LockSupport.parkNanos(SLOW_POLL_INTERVAL.toNanos());
+            isAbandoned = target.unread() > 0 && target.isAbandoned();
+        }
+        return true;
+    }
+
+    /// Waits for the reading process for as long as a write to a full pipe would.
+    public void awaitReader(ConsumerShutdown shutdown) {
+        boolean hasReported = false;
+        while (!awaitReader(NOTICE_DELAY, shutdown) && !shutdown.isRequested()) {
+            if (!hasReported) {
+                err.println(
+                        "moldau: Waiting until the last records are read from the pipe, so that the group does not lose them.");
+                hasReported = true;
+            }
+        }
     }
 
     @Override
@@ -61,18 +114,24 @@ public final class RecordOutput extends OutputStream {
         }
     }
 
-    /// Returns true if the reading process has closed the pipe.
+    /// Returns true if a write has failed, or the reading process has closed the pipe.
     public boolean isClosed() {
-        return out.checkError();
+        return isAbandoned || out.checkError();
     }
 
-    /// Returns the number of bytes that the reading process has consumed.
-    public long consumed() {
-        return flushed - unread.getAsInt();
+    /// Returns the number of bytes that have been delivered.
+    public long delivered() {
+        if (synced < flushed) {
+            // A second sync can succeed although the bytes are lost.
+            if (hasFailedSync || !target.sync()) {
+                hasFailedSync = true;
+                throw CliSession.incompleteOutput();
+            }
+            synced = flushed;
+        }
+        return flushed - target.unread();
     }
 
-    /// Returns the number of bytes written, which a reading process that is still running will
-    /// consume.
     public long written() {
         return written;
     }

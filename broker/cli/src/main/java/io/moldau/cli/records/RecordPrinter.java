@@ -59,7 +59,8 @@ final class RecordPrinter {
 
     private final Set<String> reportedGuesses = new HashSet<>();
     private RecordView.@Nullable Position current;
-    private boolean commitsOffsets;
+    private boolean movesGroup;
+    private boolean stopsAtOmission;
     private long examined;
     private long printed;
     private long failed;
@@ -94,10 +95,18 @@ final class RecordPrinter {
         }
     }
 
-    /// From now on, a schema that the registry withholds stops the command, because the offsets of
-    /// its records would be committed.
-    void onCommittingOffsets() {
-        commitsOffsets = true;
+    /// From now on, a record that cannot be printed stops the command, because a group's position
+    /// would pass it.
+    ///
+    /// @param skipsUndecodable whether only a schema that the registry withholds does that
+    void onMovingGroup(boolean skipsUndecodable) {
+        movesGroup = true;
+        stopsAtOmission = !skipsUndecodable;
+    }
+
+    /// Whether the content of a record can stop the command.
+    boolean canStop() {
+        return !selector.selectsAll() || !decodedParts.isEmpty();
     }
 
     private RecordView.Decoders decoders(String topic) {
@@ -119,7 +128,7 @@ final class RecordPrinter {
 
     /// Lets the formats be guessed from the records that are about to be printed.
     void sample(ConsumerRecords<byte[], byte[]> records) {
-        if (selector.selectsAll() && decodedParts.isEmpty()) {
+        if (!canStop()) {
             return;
         }
         for (var partition : records.partitions()) {
@@ -147,46 +156,48 @@ final class RecordPrinter {
         }
     }
 
+    /// Throws as [#print] would for a selected record, but prints and counts nothing.
+    void check(ConsumerRecord<byte[], byte[]> record) {
+        var cause = failureOf(decode(viewOf(record)).values());
+        if (cause != null) {
+            requireContinuation(cause, format == Format.TABLE);
+        }
+        if (format == Format.CSV && !fitsInRow(record)) {
+            requireContinuation(tooLargeForRow(), true);
+        }
+    }
+
     /// Returns false if the record is left out.
     ///
-    /// @throws CliException if the registry is unavailable, so that no offset is committed for a
-    ///   record that could be decoded later
+    /// @throws CliException if the command must stop before the record
     boolean print(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
         examined++;
-        if (selector.selectsAll() && decodedParts.isEmpty()) {
+        if (!canStop()) {
             text.write(record, out);
             printed++;
             return true;
         }
-        current =
-                new RecordView.Position(
-                        record.topic(), record.partition(), record.offset(), record.timestamp());
-        var view =
-                new RecordView(
-                        current,
-                        wrap(record.key()),
-                        wrap(record.value()),
-                        record.headers().toArray(),
-                        decoders(record.topic()));
+        var view = viewOf(record);
         if (!isSelected(view)) {
             return false;
         }
-        var decoded = new EnumMap<RecordPart, Decoded>(RecordPart.class);
-        // Another program may produce the text again, and does not get the bytes with it.
-        boolean replacesBytes = format == Format.TABLE && !session.terminal();
-        decodedParts.forEach(part ->
-                decoded.put(part, replacesBytes ? view.lossless(part) : view.decoded(part)));
-        boolean isDecoded = checkDecoded(decoded.values());
+        var decoded = decode(view);
+        var cause = failureOf(decoded.values());
+        if (cause != null) {
+            // JSON and CSV have the bytes of such a record.
+            onFailure(cause, format == Format.TABLE);
+        }
         switch (format) {
             case JSON -> RecordJson.write(view, null, out);
             case CSV -> {
                 if (!fitsInRow(record)) {
+                    onFailure(tooLargeForRow(), true);
                     return false;
                 }
                 out.write(RecordCsv.row(view, null).getBytes(UTF_8));
             }
             case TABLE -> {
-                if (!isDecoded) {
+                if (cause != null) {
                     return false;
                 }
                 text.write(withDecodedParts(record, decoded), out);
@@ -196,37 +207,57 @@ final class RecordPrinter {
         return true;
     }
 
+    private RecordView viewOf(ConsumerRecord<byte[], byte[]> record) {
+        current =
+                new RecordView.Position(
+                        record.topic(), record.partition(), record.offset(), record.timestamp());
+        return new RecordView(
+                current,
+                wrap(record.key()),
+                wrap(record.value()),
+                record.headers().toArray(),
+                decoders(record.topic()));
+    }
+
+    private Map<RecordPart, Decoded> decode(RecordView view) {
+        var decoded = new EnumMap<RecordPart, Decoded>(RecordPart.class);
+        // Another program may produce the text again, and does not get the bytes with it.
+        boolean replacesBytes = format == Format.TABLE && !session.terminal();
+        decodedParts.forEach(part ->
+                decoded.put(part, replacesBytes ? view.lossless(part) : view.decoded(part)));
+        return decoded;
+    }
+
     private boolean isSelected(RecordView view) {
         var verdict = selector.test(view);
         if (verdict instanceof Verdict.Undecided(var cause)) {
-            onFailure(cause);
+            onFailure(cause, true);
         } else if (verdict instanceof Verdict.MissingField(var message) && withoutField++ == 0) {
             missingField = message;
         }
         return verdict instanceof Verdict.Match;
     }
 
-    /// Returns false if a part does not have the format that the user selected.
-    private boolean checkDecoded(Collection<Decoded> parts) {
+    /// Returns why a part does not have the format that the user selected, or else null.
+    private static @Nullable CodecException failureOf(Collection<Decoded> parts) {
         for (var part : parts) {
             if (part instanceof Decoded.Failed(var cause, var isGuess)
                     && (!isGuess || cause instanceof SchemaLookupException)) {
-                onFailure(cause);
-                return false;
+                return cause;
             }
         }
-        return true;
+        return null;
     }
 
-    private boolean fitsInRow(ConsumerRecord<byte[], byte[]> record) {
-        long bytes = (long) record.serializedKeySize() + record.serializedValueSize();
-        if (bytes > ValueBudget.BYTES_MAX) {
-            onFailure(
-                    new CodecException(
-                            "The record exceeds %s MiB, the limit for CSV; use --format json."
-                                    .formatted(ValueBudget.BYTES_MAX >> 20)));
-        }
-        return bytes <= ValueBudget.BYTES_MAX;
+    private static boolean fitsInRow(ConsumerRecord<byte[], byte[]> record) {
+        return (long) record.serializedKeySize() + record.serializedValueSize()
+                <= ValueBudget.BYTES_MAX;
+    }
+
+    private static CodecException tooLargeForRow() {
+        return new CodecException(
+                "The record exceeds %s MiB, the limit for CSV; use --format json."
+                        .formatted(ValueBudget.BYTES_MAX >> 20));
     }
 
     private ConsumerRecord<byte[], byte[]> withDecodedParts(
@@ -263,11 +294,21 @@ final class RecordPrinter {
         return bytes;
     }
 
-    private void onFailure(CodecException cause) {
+    /// A record whose schema is unavailable could be decoded later, so it is never skipped.
+    private void requireContinuation(CodecException cause, boolean isOmitted) {
         if (cause instanceof RegistryUnavailableException
-                || (commitsOffsets && cause instanceof SchemaLookupException)) {
+                || (movesGroup && cause instanceof SchemaLookupException)) {
             throw CliException.failure(current.describe(cause.getMessage()));
         }
+        if (isOmitted && stopsAtOmission) {
+            throw CliException.failure(
+                    current.describe(cause.getMessage())
+                            + " Stopped before this record, so that the group does not lose it. Correct the options, or add --skip-undecodable.");
+        }
+    }
+
+    private void onFailure(CodecException cause, boolean isOmitted) {
+        requireContinuation(cause, isOmitted);
         if (++failed <= REPORTED_RECORDS_MAX) {
             notice(cause.getMessage());
         } else if (failed == REPORTED_RECORDS_MAX + 1) {

@@ -4,32 +4,98 @@ import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.LeaderNotices;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.OffsetLookups;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/// `moldau consume --share`. A record is accepted once it has been printed, and released if the
-/// reading process exits before it has read the record.
-record ShareConsumption(
-        ClientOptions client, String group, List<String> topics, CliSession session) {
+/// `moldau consume --share`.
+///
+/// A record that is acquired and not delivered uses up one of its deliveries, and the group drops
+/// it after the last. So that repeated runs cannot do that, a run first checks that it can print
+/// the [next records][NextShareRecords], and never acquires more at once than it has printed.
+final class ShareConsumption {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
-    private static final int RECORDS_PER_POLL = 500;
+
+    /// The records per poll. Each size applies once that many have been printed, so a run that
+    /// releases the rest of a poll leaves fewer records than the next such run prints. A consumer
+    /// cannot change its size, so each needs a new one.
+    private static final NavigableSet<Long> POLL_SIZES = new TreeSet<>(List.of(1L, 20L, 500L));
+
+    private final ClientOptions client;
+    private final String group;
+    private final List<String> topics;
+    private final CliSession session;
+    private final RecordPrinter printer;
+    private final RecordOutput out;
+    private final LeaderNotices notices;
+    private final ConsumerShutdown shutdown = new ConsumerShutdown();
+    private OfflinePartitions offline = new OfflinePartitions();
+
+    ShareConsumption(
+            ClientOptions client,
+            String group,
+            List<String> topics,
+            CliSession session,
+            RecordPrinter printer) {
+        this.client = client;
+        this.group = group;
+        this.topics = topics;
+        this.session = session;
+        this.printer = printer;
+        out = new RecordOutput(session);
+        notices = new LeaderNotices(session, LeaderNotices.OTHERS_ARE_READ);
+    }
 
     /// @param exitAtEnd whether to return once the group has no lag in the topics
     /// @return the exit status
-    int run(RecordPrinter printer, long count, boolean exitAtEnd) throws Exception {
-        // Each record that is acquired and not printed would use up one of its deliveries.
+    int run(long count, boolean exitAtEnd) throws Exception {
+        try (var admin = client.ownAdmin();
+                shutdown) {
+            var partitions = OffsetLookups.selectPartitions(admin, topics);
+            findOffline(admin, partitions);
+            if (printer.canStop()) {
+                NextShareRecords.read(
+                        client, offsets(admin, offline.without(partitions)), printer::check);
+            }
+            shutdown.watch(() -> {});
+            printer.printHeader(out);
+            boolean hasEnded = false;
+            while (!hasEnded && continues(count)) {
+                long size = Objects.requireNonNullElse(POLL_SIZES.floor(printer.printed()), 1L);
+                long until =
+                        Math.min(count, Objects.requireNonNullElse(POLL_SIZES.higher(size), count));
+                try (var consumer = join(Math.min(size, count - printer.printed()))) {
+                    var delivery = new ShareDelivery(consumer, printer, out, shutdown, session);
+                    while (!hasEnded && continues(until)) {
+                        hasEnded =
+                                !delivery.deliver(consumer.poll(POLL_TIMEOUT), count)
+                                        && hasEnded(admin, partitions, exitAtEnd);
+                    }
+                }
+            }
+            out.flush();
+            return printer.finish();
+        }
+    }
+
+    private boolean continues(long count) {
+        return printer.printed() < count && !out.isClosed() && !shutdown.isRequested();
+    }
+
+    private ShareConsumer<byte[], byte[]> join(long recordsPerPoll) {
         var properties =
                 client.properties(
                         Map.of(
@@ -38,92 +104,51 @@ record ShareConsumption(
                                 "share.acquire.mode",
                                 "record_limit",
                                 "max.poll.records",
-                                Long.toString(Math.clamp(count, 1, RECORDS_PER_POLL))));
+                                Long.toString(recordsPerPoll)));
         properties.put("share.acknowledgement.mode", "explicit");
-        try (var admin = client.ownAdmin()) {
-            var partitions = OffsetLookups.selectPartitions(admin, topics);
-            try (var shutdown = new ConsumerShutdown();
-                    var consumer = ByteClients.shareConsumer(properties)) {
-                shutdown.watch(() -> {});
-                consumer.subscribe(topics);
-                var out = new RecordOutput(session.rawOut(), session.unread());
-                printer.printHeader(out);
-                var notices = new LeaderNotices(session, LeaderNotices.OTHERS_ARE_READ);
-                var offline = findOffline(admin, partitions, notices);
-                while (printer.printed() < count && !out.isClosed() && !shutdown.isRequested()) {
-                    var records = consumer.poll(POLL_TIMEOUT);
-                    if (!records.isEmpty()) {
-                        printer.sample(records);
-                        print(consumer, records, printer, out, count);
-                        continue;
-                    }
-                    if (notices.isDue()) {
-                        offline = findOffline(admin, partitions, notices);
-                    }
-                    if (exitAtEnd && hasNoLag(admin, offline.without(partitions))) {
-                        if (!offline.isEmpty()) {
-                            out.flush();
-                            throw ConsumedPartitions.incomplete(offline.partitions());
-                        }
-                        break;
-                    }
-                }
-                out.flush();
-                return printer.finish();
-            }
-        }
+        var consumer = ByteClients.shareConsumer(properties);
+        consumer.subscribe(topics);
+        return consumer;
     }
 
-    private static OfflinePartitions findOffline(
-            Admin admin, Collection<TopicPartition> partitions, LeaderNotices notices)
+    /// Called after an empty poll.
+    private boolean hasEnded(Admin admin, Collection<TopicPartition> partitions, boolean exitAtEnd)
             throws Exception {
-        var offline = new OfflinePartitions();
+        if (notices.isDue()) {
+            findOffline(admin, partitions);
+        }
+        if (!exitAtEnd || !hasNoLag(admin, offline.without(partitions))) {
+            return false;
+        }
+        if (!offline.isEmpty()) {
+            throw ConsumedPartitions.incomplete(offline.partitions());
+        }
+        return true;
+    }
+
+    private void findOffline(Admin admin, Collection<TopicPartition> partitions) throws Exception {
+        offline = new OfflinePartitions();
         offline.check(admin, partitions);
         notices.report(offline);
-        return offline;
-    }
-
-    /// Prints and acknowledges the records, until `count` have been printed in total.
-    private void print(
-            ShareConsumer<byte[], byte[]> consumer,
-            ConsumerRecords<byte[], byte[]> records,
-            RecordPrinter printer,
-            RecordOutput out,
-            long count)
-            throws IOException {
-        var endPositions = new ArrayList<Long>();
-        for (var record : records) {
-            if (printer.printed() < count) {
-                // A record that cannot be decoded is released.
-                endPositions.add(printer.print(record, out) ? out.endRecord() : Long.MAX_VALUE);
-            }
-        }
-        out.flush();
-        long readUpTo = out.isClosed() ? out.consumed() : out.written();
-        int index = 0;
-        for (var record : records) {
-            boolean isRead = index < endPositions.size() && endPositions.get(index++) <= readUpTo;
-            consumer.acknowledge(record, isRead ? AcknowledgeType.ACCEPT : AcknowledgeType.RELEASE);
-        }
-        consumer.commitSync()
-                .forEach((partition, failure) ->
-                        failure.ifPresent(cause ->
-                                session.err()
-                                        .println(
-                                                "Records of %s may be delivered again: %s"
-                                                        .formatted(
-                                                                partition.topicPartition(),
-                                                                cause.getMessage()))));
     }
 
     private boolean hasNoLag(Admin admin, Collection<TopicPartition> partitions) throws Exception {
-        if (partitions.isEmpty()) {
-            return true;
-        }
-        var specs = Map.of(group, new ListShareGroupOffsetsSpec().topicPartitions(partitions));
-        var offsets = admin.listShareGroupOffsets(specs).partitionsToOffsetInfo(group).get();
+        var offsets = offsets(admin, partitions);
         return partitions.stream()
                 .map(offsets::get)
                 .allMatch(info -> info != null && info.lag().orElse(1L) == 0);
+    }
+
+    /// A partition for which the group has no offset is missing, or has null.
+    private Map<TopicPartition, SharePartitionOffsetInfo> offsets(
+            Admin admin, Collection<TopicPartition> partitions) throws Exception {
+        if (partitions.isEmpty()) {
+            return Map.of();
+        }
+        var specs = Map.of(group, new ListShareGroupOffsetsSpec().topicPartitions(partitions));
+        return Lookups.find(
+                        admin.listShareGroupOffsets(specs).partitionsToOffsetInfo(group),
+                        GroupIdNotFoundException.class)
+                .orElse(Map.of());
     }
 }

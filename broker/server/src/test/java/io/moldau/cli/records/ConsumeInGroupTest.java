@@ -6,6 +6,7 @@ import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.OutputTarget;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -105,7 +106,7 @@ class ConsumeInGroupTest {
                                 reader.out(),
                                 System.err,
                                 false,
-                                reader::unread),
+                                reader),
                         "consume one -G pipe");
 
         // then
@@ -145,7 +146,7 @@ class ConsumeInGroupTest {
     }
 
     /// Reads lines as `head` does, then closes the pipe.
-    private static final class ClosingPipe extends OutputStream {
+    private static final class ClosingPipe extends OutputStream implements OutputTarget {
         private final int lines;
         private final StringBuilder read = new StringBuilder();
         private int unread;
@@ -158,8 +159,14 @@ class ConsumeInGroupTest {
             return new PrintStream(this, false, StandardCharsets.UTF_8);
         }
 
-        int unread() {
+        @Override
+        public int unread() {
             return unread;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return unread > 0;
         }
 
         List<String> printed() {
