@@ -21,6 +21,13 @@ public record OffsetAndMetadata(
     /// In place of an expiry time, marks one of the [expired offsets][CommittedOffsets#expired()].
     public static final long EXPIRED = -3;
 
+    /// In place of a commit time, marks one of the [AddedPartitionOffsets].
+    static final long NEVER_COMMITTED = -1;
+
+    public boolean wasCommitted() {
+        return !isExpired() || commitTimestampMs != NEVER_COMMITTED;
+    }
+
     public boolean isExpired() {
         return expireTimestampMs == EXPIRED;
     }

@@ -149,7 +149,8 @@ final class OffsetIndex implements CommittedOffsets {
         byTopic.of(topic).forEach(offsets -> remove(topic, offsets));
     }
 
-    private void remove(String topic, PartitionOffsets offsets) {
+    /// Removes all of a group's offsets for a topic.
+    void remove(String topic, PartitionOffsets offsets) {
         var topics = Objects.requireNonNull(groups.get(offsets.group()));
         topics.remove(topic);
         onRemoved(topic, offsets);

@@ -152,6 +152,8 @@ public final class OffsetTable implements CommittedOffsets {
                     ImportedOffsets.apply(step, before, this);
             case MetadataCommand.LoadRestoredMetadata(_, var entries) ->
                     ImportedOffsets.apply(entries, before, this);
+            case MetadataCommand.CreatePartitions grow ->
+                    AddedPartitionOffsets.add(grow, before, this);
             case DeleteTopic(var topicId) -> removeTopic(before.topicName(topicId));
             case MetadataCommand.TrashTopic(var topicId, _, _) -> moveToTrash(topicId, before);
             case MetadataCommand.RestoreTopic(var topicId) -> restoreFromTrash(topicId, before);
@@ -162,7 +164,6 @@ public final class OffsetTable implements CommittedOffsets {
                     MetadataCommand.RequireFeatureLevel _,
                     MetadataCommand.RegisterNode _,
                     MetadataCommand.CreateTopic _,
-                    MetadataCommand.CreatePartitions _,
                     MetadataCommand.AlterConfigs _,
                     MetadataCommand.AllocateProducerIds _,
                     MetadataCommand.SaveGroup _,
@@ -348,6 +349,7 @@ public final class OffsetTable implements CommittedOffsets {
                 current.remove(command.group(), deleted.topic(), partition);
                 expired.remove(command.group(), deleted.topic(), partition);
             }
+            AddedPartitionOffsets.removeIfAlone(command.group(), deleted.topic(), current, expired);
         }
     }
 

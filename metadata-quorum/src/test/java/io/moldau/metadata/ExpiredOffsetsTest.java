@@ -6,6 +6,7 @@ import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
@@ -131,6 +132,28 @@ class ExpiredOffsetsTest {
 
         assertThat(state.offsets().get("g", "t", 0).offset()).isEqualTo(10);
         assertThat(checksumOf(state)).isNotEqualTo(before);
+    }
+
+    @Test
+    void theStartOfAnAddedPartitionIsDeletedWithTheLastOffsetOfItsTopic() throws IOException {
+        state.apply(new CreatePartitions("t", 3, List.of(), 1));
+        state.apply(new DeleteOffsets("g", List.of(new TopicPartitions("t", List.of(0))), -1));
+        var restored = restarted();
+        assertThat(restored.offsets().withExpired().get("g", "t", 2).offset()).isZero();
+
+        restored.apply(new DeleteOffsets("g", SECOND, -1));
+
+        assertThat(restored.offsets().withExpired().groups()).isEmpty();
+    }
+
+    @Test
+    void anAddedPartitionGetsNoOffsetBelowTheFeatureLevel() {
+        state.restoreImage(new ImageEdit(state.image()).featureLevel(19).build());
+
+        state.apply(new CreatePartitions("t", 3, List.of(), 1));
+
+        assertThat(state.image().partition("t", 2)).isNotNull();
+        assertThat(state.offsets().withExpired().get("g", "t", 2)).isNull();
     }
 
     @Test

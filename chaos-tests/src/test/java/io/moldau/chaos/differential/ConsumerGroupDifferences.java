@@ -22,6 +22,12 @@ final class ConsumerGroupDifferences {
 
     static List<IntendedDifferences.Entry> all() {
         return List.of(
+                safer(
+                                "Unless `offsets.retention.minutes` is set, a group still finds its [expired offsets](../develop/consumer-groups.md#expired-offsets), and they can be deleted. Kafka forgets them, so the group skips records.")
+                        .withoutRule("OffsetFetch|OffsetDelete|DeleteGroups"),
+                safer(
+                                "A group with offsets for a topic gets offset 0 for a partition that is added later. Kafka returns none, so the group skips the partition's first records.")
+                        .withoutRule("OffsetFetch"),
                 byDesign(
                                 "The group with the empty id, for which old clients commit, is deleted with its last offset, because the metadata stores no such group. Kafka keeps it for several minutes.")
                         .rule(

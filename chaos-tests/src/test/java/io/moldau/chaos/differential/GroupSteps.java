@@ -328,6 +328,14 @@ final class GroupSteps {
                 });
     }
 
+    /// Only Moldau has an offset for a partition that was added to a topic. A topic grows to at
+    /// most three partitions.
+    private static int avoidAddedPartition(String topic, int index) {
+        return index >= StepGenerator.TOPICS.getOrDefault(topic, 1) && index < 3
+                ? index + 3
+                : index;
+    }
+
     RequestStep fetchOffsets() {
         var group = group();
         var topic = generator.topic();
@@ -335,7 +343,8 @@ final class GroupSteps {
     }
 
     RequestStep fetchOffsets(
-            String group, String topic, List<Integer> partitions, OffsetCommitter committer) {
+            String group, String topic, List<Integer> wanted, OffsetCommitter committer) {
+        var partitions = wanted.stream().map(index -> avoidAddedPartition(topic, index)).toList();
         boolean all = generator.chance(0.3);
         boolean requireStable = generator.chance(0.4);
         return generator.groupStep(

@@ -138,9 +138,10 @@ public final class ExpiredOffsetsEvictor {
             var offsets = expired.all(group).values();
             long lastCommitMs =
                     offsets.stream()
+                            .filter(OffsetAndMetadata::wasCommitted)
                             .mapToLong(OffsetAndMetadata::commitTimestampMs)
                             .max()
-                            .orElse(0);
+                            .orElse(exists(group) ? Long.MAX_VALUE : 0);
             candidates.add(new Candidate(group, exists(group), offsets.size(), lastCommitMs));
         }
         candidates.sort(

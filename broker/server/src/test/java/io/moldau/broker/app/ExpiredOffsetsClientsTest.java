@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Consumers that return after their offsets have expired.
+/// Consumers that return after their offsets have expired, or after their topic has grown.
 class ExpiredOffsetsClientsTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
@@ -131,6 +132,23 @@ class ExpiredOffsetsClientsTest {
         var read = partitions.stream().map(partition -> runJob("none", partition, 6)).toList();
 
         assertThat(read).containsOnly(List.of(4L, 5L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupReadsAnAddedPartitionFromItsStart(boolean hasExpired) {
+        start(1, Map.of("log.retention.ms", "-1"));
+        clients.commit("job", ORDERS, 0);
+        if (hasExpired) {
+            expireAll();
+        }
+        get(admin.createPartitions(Map.of("orders", NewPartitions.increaseTo(2))).all());
+        produce(1, 3);
+        assertThat(offsetsOf("job")).containsOnlyKeys(ORDERS);
+
+        var read = runJob("classic", new TopicPartition("orders", 1), 3);
+
+        assertThat(read).containsExactly(0L, 1L, 2L);
     }
 
     @Test

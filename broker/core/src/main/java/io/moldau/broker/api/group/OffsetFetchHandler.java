@@ -174,22 +174,19 @@ public record OffsetFetchHandler(
     private List<OffsetFetchResponseTopics> allOffsets(String group, Set<PartitionId> unstable) {
         Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
         var offsets = store.offsets();
-        (offsets.contains(group) ? offsets : offsets.withExpired())
-                .all(group)
-                .forEach((partition, offset) ->
-                        topics.computeIfAbsent(
-                                        partition.topic(),
-                                        name ->
-                                                new OffsetFetchResponseTopics()
-                                                        .setName(name)
-                                                        .setTopicId(offset.topicId()))
-                                .partitions()
-                                .add(
-                                        committed(
-                                                partition.partition(),
-                                                offset.topicId(),
-                                                offset,
-                                                unstable)));
+        var all =
+                new HashMap<>(
+                        (offsets.contains(group) ? offsets : offsets.withExpired()).all(group));
+        all.values().removeIf(offset -> !offset.wasCommitted());
+        all.forEach((partition, offset) ->
+                topics.computeIfAbsent(
+                                partition.topic(),
+                                name ->
+                                        new OffsetFetchResponseTopics()
+                                                .setName(name)
+                                                .setTopicId(offset.topicId()))
+                        .partitions()
+                        .add(committed(partition.partition(), offset.topicId(), offset, unstable)));
         return new ArrayList<>(topics.values());
     }
 
