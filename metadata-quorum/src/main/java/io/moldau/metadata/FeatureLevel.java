@@ -150,6 +150,9 @@ public enum FeatureLevel {
     /// [TransactionOutcomes], and the spans in the confirmation of markers.
     TRANSACTION_OUTCOMES(20),
 
+    /// [TransactionImage#aborts()].
+    COUNTED_ABORTS(20),
+
     /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
     /// directory has a journal.
     DURABLE_WRITES(20);

@@ -554,13 +554,25 @@ public sealed interface MetadataCommand {
     ///
     /// @param addsGroup true to add the group to the transaction implicitly; if false, it must have
     ///   been added before
+    /// @param aborts the producer's [TransactionImage#aborts()] when the request was admitted
     record TxnOffsetCommit(
             String transactionalId,
             ProducerEpoch producer,
             boolean addsGroup,
             OffsetBlock offsets,
-            long nowMs)
+            long nowMs,
+            int aborts)
             implements GroupCommand {
+        /// For a producer that has aborted no transaction in its epoch.
+        public TxnOffsetCommit(
+                String transactionalId,
+                ProducerEpoch producer,
+                boolean addsGroup,
+                OffsetBlock offsets,
+                long nowMs) {
+            this(transactionalId, producer, addsGroup, offsets, nowMs, 0);
+        }
+
         @Override
         public Role.GroupCoordinator coordinator() {
             return new Role.GroupCoordinator(offsets.group(), offsets.coordinatorEpoch());

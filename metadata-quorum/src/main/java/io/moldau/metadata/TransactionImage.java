@@ -18,6 +18,7 @@ import org.pcollections.PSet;
 ///   ends
 /// @param lastOperation the operation that led to the current state; null for a newly initialized
 ///   producer
+/// @param aborts the number of transactions that the producer has aborted in its current epoch
 public record TransactionImage(
         String transactionalId,
         ProducerEpoch producer,
@@ -25,9 +26,22 @@ public record TransactionImage(
         long changedAtMs,
         @Nullable OpenTransaction open,
         PSet<PartitionId> expected,
-        @Nullable LastOperation lastOperation) {
+        @Nullable LastOperation lastOperation,
+        int aborts) {
 
     public static final PSet<PartitionId> NONE_EXPECTED = HashTreePSet.empty();
+
+    /// The state of a producer that has aborted no transaction in its epoch.
+    public TransactionImage(
+            String transactionalId,
+            ProducerEpoch producer,
+            int timeoutMs,
+            long changedAtMs,
+            @Nullable OpenTransaction open,
+            PSet<PartitionId> expected,
+            @Nullable LastOperation lastOperation) {
+        this(transactionalId, producer, timeoutMs, changedAtMs, open, expected, lastOperation, 0);
+    }
 
     /// The producer's last operation, kept so that a retry gets the same response.
     public record LastOperation(ProducerEpoch producer, OperationType type) {}
@@ -37,6 +51,11 @@ public record TransactionImage(
         REPLACED,
         COMMITTED,
         ABORTED
+    }
+
+    /// Returns false if the producer has ended a transaction without an epoch bump in this epoch.
+    public boolean isFirstOfEpoch() {
+        return lastOperation == null || !lastOperation.producer().equals(producer);
     }
 
     /// Returns true if a transaction has been open for longer than its timeout.
@@ -78,7 +97,14 @@ public record TransactionImage(
 
     public TransactionImage with(@Nullable OpenTransaction newOpen, long nowMs) {
         return new TransactionImage(
-                transactionalId, producer, timeoutMs, nowMs, newOpen, expected, lastOperation);
+                transactionalId,
+                producer,
+                timeoutMs,
+                nowMs,
+                newOpen,
+                expected,
+                lastOperation,
+                aborts);
     }
 
     /// Returns a copy without the given partitions of a deleted topic.
@@ -90,6 +116,7 @@ public record TransactionImage(
                 changedAtMs,
                 open == null ? null : open.without(deleted),
                 expected.minusAll(deleted),
-                lastOperation);
+                lastOperation,
+                aborts);
     }
 }

@@ -71,6 +71,12 @@ public final class TransactionsImage {
         return id == null ? null : byId.get(id);
     }
 
+    /// Returns [TransactionImage#aborts()], or 0 if this is not the producer's current epoch.
+    public int abortsOf(ProducerEpoch producer) {
+        var current = byProducerId(producer.producerId());
+        return current != null && current.producer().equals(producer) ? current.aborts() : 0;
+    }
+
     /// Returns the ended transactions that have pending markers.
     public Collection<DecidedTransaction> decided() {
         return decided.values();

@@ -56,7 +56,7 @@ enum NamedScenario {
     KEPT_EPOCHS_WITH_DELAYED_REQUESTS(
             keepingEpochs(3, 2).faults(1_000, DUPLICATE),
             Mark.DELAYED_END_REACHES_COORDINATOR,
-            Mark.DELAYED_OFFSETS_REACH_COORDINATOR),
+            Mark.LATE_REQUEST_CLOSES_CONNECTION),
     KEPT_EPOCHS_WITH_UNCLEAN_ELECTIONS(
             keepingEpochs(2, 1).faults(100, UNCLEAN_ELECTION).faults(250, FENCING, PARTITION),
             Mark.KEPT_EPOCH_LOSES_MARKER),

@@ -58,6 +58,22 @@ public enum TransactionMutant implements MutationHooks {
             return false;
         }
     },
+    /// Serves a connection that the producer has replaced (KAFKA-17754).
+    SERVES_REPLACED_CONNECTIONS(MetadataStore::submit) {
+        @Override
+        public boolean numbersConnections() {
+            return false;
+        }
+    },
+
+    /// Accepts offsets on a connection that was open before the producer's last abort.
+    TRUSTS_OPEN_CONNECTIONS(MetadataStore::submit) {
+        @Override
+        public boolean trustsOpenConnections() {
+            return true;
+        }
+    },
+
     /// Loses the aborted transaction indexes at each restart, and the checksums that would show it.
     LOSES_TRANSACTION_INDEXES(MetadataStore::submit) {
         @Override

@@ -87,6 +87,7 @@ final class TransactionCodec {
                 .setProducer(toProto(commit.producer()))
                 .setAddsGroup(commit.addsGroup())
                 .setOffsets(encode(commit.offsets()))
+                .setAborts(commit.aborts())
                 .setNowMs(commit.nowMs())
                 .build();
     }
@@ -97,7 +98,8 @@ final class TransactionCodec {
                 fromProto(proto.getProducer()),
                 proto.getAddsGroup(),
                 decode(proto.getOffsets()),
-                proto.getNowMs());
+                proto.getNowMs(),
+                proto.getAborts());
     }
 
     static io.moldau.proto.metadata.EndTransaction encode(EndTransaction end) {
@@ -173,7 +175,8 @@ final class TransactionCodec {
                         .setTransactionalId(transaction.transactionalId())
                         .setProducer(toProto(transaction.producer()))
                         .setTimeoutMs(transaction.timeoutMs())
-                        .setChangedAtMs(transaction.changedAtMs());
+                        .setChangedAtMs(transaction.changedAtMs())
+                        .setAborts(transaction.aborts());
         var open = transaction.open();
         if (open != null) {
             proto.setOpen(encode(open));
@@ -234,7 +237,8 @@ final class TransactionCodec {
                 proto.getChangedAtMs(),
                 proto.hasOpen() ? decode(proto.getOpen()) : null,
                 HashTreePSet.from(ProtoValues.partitions(proto.getExpectedList())),
-                decodeLastOperation(proto));
+                decodeLastOperation(proto),
+                proto.getAborts());
     }
 
     private static OpenTransaction decode(Transaction.Open proto) {

@@ -215,6 +215,12 @@ public final class TransactionDecisions {
         if (existing == null || rejection != null) {
             return new Decision(image, rejection);
         }
+        if (command.aborts() != existing.aborts()) {
+            return rejected(
+                    image,
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    "The producer has aborted a transaction since the offsets were admitted.");
+        }
         var open = existing.openOrNew(command.nowMs());
         if (!command.addsGroup() && !open.offsets().containsKey(block.group())) {
             return rejected(
@@ -269,11 +275,19 @@ public final class TransactionDecisions {
                         command.bumpEpoch() && open != null
                                 ? expectedAfter(open, existing, decided)
                                 : TransactionImage.NONE_EXPECTED,
-                        operation);
+                        operation,
+                        abortsAfter(command, existing, image));
         var ended = new ImageEdit(decided).reserveProducerId(next.producerId()).put(after).build();
         return accepted(
                 command.isCommit() ? PendingOffsets.afterTransaction(open, ended) : ended,
                 new Outcome.ProducerEpochAssigned(next));
+    }
+
+    private static int abortsAfter(
+            EndTransaction command, TransactionImage existing, ClusterImage image) {
+        return command.bumpEpoch() || !image.supports(FeatureLevel.COUNTED_ABORTS)
+                ? 0
+                : existing.aborts() + (command.isCommit() ? 0 : 1);
     }
 
     /// An end with an epoch bump leaves another epoch, so in the current epoch it cannot be a
@@ -319,7 +333,7 @@ public final class TransactionDecisions {
                         isCommit,
                         open.partitions());
         var edit = new ImageEdit(image).put(decided).trash(image.trash().withOutcome(decided));
-        if (isFirstOfEpoch(existing) && image.supports(FeatureLevel.TRANSACTION_OUTCOMES)) {
+        if (existing.isFirstOfEpoch() && image.supports(FeatureLevel.TRANSACTION_OUTCOMES)) {
             if (!bumpsEpoch) {
                 edit.changeOutcomes(outcomes -> outcomes.withFirstEnded(existing.producer()));
             } else if (isCommit) {
@@ -327,12 +341,6 @@ public final class TransactionDecisions {
             }
         }
         return edit.build();
-    }
-
-    /// Returns false if the producer has ended a transaction without an epoch bump in this epoch.
-    private static boolean isFirstOfEpoch(TransactionImage existing) {
-        var last = existing.lastOperation();
-        return last == null || !last.producer().equals(existing.producer());
     }
 
     public static Decision confirmMarkers(ConfirmTxnMarkers command, ClusterImage image) {

@@ -80,10 +80,15 @@ class TransactionsPropertyTest extends MetadataStateProperties {
     private static MetadataCommand inCurrentEpoch(
             MetadataCommand command, TransactionsImage transactions) {
         return switch (command) {
-            case TxnOffsetCommit(var id, _, var addsGroup, var offsets, var nowMs)
+            case TxnOffsetCommit(var id, _, var addsGroup, var offsets, var nowMs, _)
                     when transactions.get(id) != null ->
                     new TxnOffsetCommit(
-                            id, transactions.get(id).producer(), addsGroup, offsets, nowMs);
+                            id,
+                            transactions.get(id).producer(),
+                            addsGroup,
+                            offsets,
+                            nowMs,
+                            transactions.get(id).aborts());
             case EndTransaction(var id, _, var isCommit, var bumpEpoch, var nowMs)
                     when transactions.get(id) != null ->
                     new EndTransaction(

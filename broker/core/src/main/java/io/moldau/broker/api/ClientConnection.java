@@ -17,6 +17,11 @@ public interface ClientConnection {
     /// The name of the listener that accepted the connection, such as `PLAINTEXT`.
     String listener();
 
+    /// A connection that this node accepted later has a higher number.
+    default long number() {
+        return 0;
+    }
+
     InetSocketAddress clientAddress();
 
     /// The address that the client connected to. It is advertised if `advertised.listeners` is not

@@ -2,7 +2,10 @@ package io.moldau.broker.api;
 
 import io.moldau.broker.telemetry.TelemetrySender;
 import io.moldau.broker.traffic.LocalTime;
+import io.moldau.broker.txn.ProducerRequest;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -58,6 +61,16 @@ public record RequestContext(
                 connection.clientSoftwareName(),
                 connection.clientSoftwareVersion(),
                 connection.clientAddress());
+    }
+
+    /// Describes a transactional request of which a client has only one in flight.
+    public ProducerRequest producerRequest() {
+        return producerRequest(() -> List.of(apiKey));
+    }
+
+    /// See [ProducerRequest#parts()].
+    public ProducerRequest producerRequest(Supplier<List<?>> parts) {
+        return new ProducerRequest(connection.number(), connection::close, parts);
     }
 
     /// See [ClientConnection#principal()].

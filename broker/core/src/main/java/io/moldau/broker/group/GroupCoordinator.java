@@ -314,13 +314,13 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
     /// fences the commit.
     ///
     /// @param toCommand wraps the commit, which by then carries the coordinator epoch, in the
-    ///   transaction's command
+    ///   transaction's command; returns null if the producer has to send the request again
     public CompletableFuture<Outcome> commitInTransaction(
             CommitOffsets commit,
             String memberId,
             Optional<String> instanceId,
             int generation,
-            Function<CommitOffsets, MetadataCommand> toCommand) {
+            Function<CommitOffsets, @Nullable MetadataCommand> toCommand) {
         return runForGroup(
                         commit.group(),
                         groupShard ->

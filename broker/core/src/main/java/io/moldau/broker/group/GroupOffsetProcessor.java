@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +96,7 @@ final class GroupOffsetProcessor {
             String memberId,
             Optional<String> instanceId,
             int generation,
-            Function<CommitOffsets, MetadataCommand> toCommand) {
+            Function<CommitOffsets, @Nullable MetadataCommand> toCommand) {
         var entry = runtime.get(commit.group());
         // In a classic group, every negative generation means that there is none.
         boolean hasNoGeneration =
@@ -114,12 +115,14 @@ final class GroupOffsetProcessor {
                                             generation,
                                             context.nowMs());
         }
-        if (error != Errors.NONE) {
+        var command =
+                error == Errors.NONE ? toCommand.apply(withCoordinatorEpoch(entry, commit)) : null;
+        if (command == null) {
             runtime.unloadOrSchedule(entry);
-            return reject(entry, error);
+            return reject(
+                    entry, error == Errors.NONE ? Errors.COORDINATOR_LOAD_IN_PROGRESS : error);
         }
-        return commandWriter.submitWithoutHandoff(
-                entry, toCommand.apply(withCoordinatorEpoch(entry, commit)));
+        return commandWriter.submitWithoutHandoff(entry, command);
     }
 
     private static CommitOffsets withCoordinatorEpoch(GroupEntry entry, CommitOffsets commit) {

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ final class NettyClientConnection implements ClientConnection {
     /// The expected cost of a timer, which usually sends a response. Thousands can be due at once.
     private static final long TIMER_NANOS = 25_000;
 
+    private static final AtomicLong LAST_NUMBER = new AtomicLong();
+
+    private final long number = LAST_NUMBER.incrementAndGet();
     private final String listener;
     private final Channel channel;
     private final InetSocketAddress clientAddress;
@@ -69,6 +73,11 @@ final class NettyClientConnection implements ClientConnection {
     @Override
     public String listener() {
         return listener;
+    }
+
+    @Override
+    public long number() {
+        return number;
     }
 
     @Override

@@ -63,10 +63,14 @@ public final class AppendJob {
         /// producer's later batches must not skip this one.
         public Item unverified(Errors error, boolean transactionV2) {
             if (isTransactional() && lookup instanceof PartitionLookup.Found(var partition)) {
-                partition.onUnverified(
-                        producer(), TransactionAppender.sequenceOf(records), transactionV2);
+                partition.onUnverified(producer(), sequence(), transactionV2);
             }
             return unavailable(PartitionLookup.Unavailable.withError(error));
+        }
+
+        /// The first sequence of a transactional batch.
+        public int sequence() {
+            return TransactionAppender.sequenceOf(records);
         }
 
         public PartitionLookup lookup() {

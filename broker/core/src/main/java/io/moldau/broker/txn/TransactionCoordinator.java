@@ -10,9 +10,11 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
+import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.ExpireTransactionalIds;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
+import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
@@ -24,6 +26,7 @@ import io.moldau.metadata.TransactionImage.OperationType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -56,6 +59,11 @@ public final class TransactionCoordinator implements ImageListener {
 
     private static final long RECONCILE_INTERVAL_MS = 1_000;
 
+    private static final Outcome MAY_BE_LATE =
+            new Outcome.Rejected(
+                    Errors.COORDINATOR_LOAD_IN_PROGRESS,
+                    "The request may belong to an earlier transaction. Send it again.");
+
     private final MetadataStore metadata;
     private final ReplicaManager replicaManager;
     private final TxnMarkerWriter markerWriter;
@@ -63,6 +71,8 @@ public final class TransactionCoordinator implements ImageListener {
     private final SerialExecutor executor;
     private final Clock clock;
     private final Queue<MarkerWaiter> markerWaiters = new ConcurrentLinkedQueue<>();
+
+    private final LateRequestFence lateRequests = new LateRequestFence();
 
     private record MarkerWaiter(
             String transactionalId, CompletableFuture<Boolean> markersWritten) {}
@@ -127,7 +137,8 @@ public final class TransactionCoordinator implements ImageListener {
     /// another node is the coordinator. The client may know a newer coordinator than this node
     /// does, so a rejection waits for the current metadata.
     public CompletableFuture<Outcome> asCoordinator(
-            String transactionalId, Function<Role, CompletableFuture<Outcome>> request) {
+            String transactionalId,
+            Function<Role.TransactionCoordinator, CompletableFuture<Outcome>> request) {
         var role = roleFor(transactionalId);
         if (role != null) {
             return request.apply(role);
@@ -143,7 +154,7 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// Returns null if another node is the id's coordinator. Every node serves the id until
     /// `__transaction_state` exists, and an empty id is invalid on every node.
-    private @Nullable Role roleFor(String transactionalId) {
+    private Role.@Nullable TransactionCoordinator roleFor(String transactionalId) {
         var role = Role.TransactionCoordinator.of(transactionalId, metadata.image());
         return isThisNode(role) || !role.hasPartition() || transactionalId.isEmpty() ? role : null;
     }
@@ -224,20 +235,77 @@ public final class TransactionCoordinator implements ImageListener {
                         + " yet.");
     }
 
+    /// Submits the command of a producer that keeps its epoch, unless its request may be late.
+    private CompletableFuture<Outcome> submitUnlessLate(
+            Role.TransactionCoordinator role,
+            ProducerEpoch producer,
+            ProducerRequest request,
+            MetadataCommand command) {
+        return lateRequests.atTransactionCoordinator(
+                metadata.image(),
+                role.epoch(),
+                producer,
+                request,
+                () -> submit(role, command),
+                () -> CompletableFuture.completedFuture(MAY_BE_LATE));
+    }
+
+    /// Returns the command for a producer's offsets.
+    public TxnOffsetCommit offsetsCommand(
+            String transactionalId,
+            ProducerEpoch producer,
+            boolean addsGroup,
+            CommitOffsets offsets) {
+        return new TxnOffsetCommit(
+                transactionalId,
+                producer,
+                addsGroup,
+                offsets.toBlock(),
+                offsets.commitTimestampMs(),
+                metadata.image().transactions().abortsOf(producer));
+    }
+
+    /// Returns false if the offsets of a producer that keeps its epoch may be late. Must run on the
+    /// group's executor, directly before the command is submitted.
+    public boolean admits(TxnOffsetCommit commit, ProducerRequest request) {
+        return lateRequests.admitsOffsets(metadata.image(), commit, request);
+    }
+
+    /// Returns the producer's number of aborts, or empty if its batches may be late.
+    OptionalInt admitBatches(ProducerEpoch producer, ProducerRequest request) {
+        int aborts = metadata.image().transactions().abortsOf(producer);
+        return lateRequests.admitsBatches(producer, aborts, request)
+                ? OptionalInt.of(aborts)
+                : OptionalInt.empty();
+    }
+
     /// Adds partitions and groups to the producer's transaction, and begins a transaction if none
     /// is open.
     public CompletableFuture<Outcome> addToTransaction(
             String transactionalId,
             ProducerEpoch producer,
             List<PartitionId> partitions,
-            List<String> groups) {
+            List<String> groups,
+            ProducerRequest request) {
         return asCoordinator(
                 transactionalId,
-                role -> addToTransaction(role, transactionalId, producer, partitions, groups));
+                role ->
+                        whenMayBegin(transactionalId, producer)
+                                .thenCompose(_ ->
+                                        submitUnlessLate(
+                                                role,
+                                                producer,
+                                                request,
+                                                new AddPartitionsToTxn(
+                                                        transactionalId,
+                                                        producer,
+                                                        partitions,
+                                                        groups,
+                                                        clock.wallMs()))));
     }
 
-    /// Adds partitions or groups in the given role, which need not be that of the id's coordinator.
-    public CompletableFuture<Outcome> addToTransaction(
+    /// Adds partitions or groups in another role than that of the id's coordinator (KIP-890).
+    CompletableFuture<Outcome> addToTransaction(
             Role role,
             String transactionalId,
             ProducerEpoch producer,
@@ -306,25 +374,33 @@ public final class TransactionCoordinator implements ImageListener {
 
     /// @param bumpEpoch whether the producer epoch is bumped (KIP-890)
     public CompletableFuture<Outcome> end(
-            String transactionalId, ProducerEpoch producer, boolean isCommit, boolean bumpEpoch) {
+            String transactionalId,
+            ProducerEpoch producer,
+            boolean isCommit,
+            boolean bumpEpoch,
+            ProducerRequest request) {
         return asCoordinator(
-                transactionalId, role -> end(role, transactionalId, producer, isCommit, bumpEpoch));
+                transactionalId,
+                role -> {
+                    var end =
+                            new EndTransaction(
+                                    transactionalId, producer, isCommit, bumpEpoch, clock.wallMs());
+                    return bumpEpoch
+                            ? submit(role, end)
+                            : submitUnlessLate(role, producer, request, end);
+                });
     }
 
     /// Aborts a transaction and fences its producer, without a request of that producer.
     public CompletableFuture<Outcome> abort(Role role, TransactionImage transaction) {
-        return end(role, transaction.transactionalId(), transaction.producer(), false, true);
-    }
-
-    private CompletableFuture<Outcome> end(
-            Role role,
-            String transactionalId,
-            ProducerEpoch producer,
-            boolean isCommit,
-            boolean bumpEpoch) {
         return submit(
                 role,
-                new EndTransaction(transactionalId, producer, isCommit, bumpEpoch, clock.wallMs()));
+                new EndTransaction(
+                        transaction.transactionalId(),
+                        transaction.producer(),
+                        false,
+                        true,
+                        clock.wallMs()));
     }
 
     /// Returns true if the producer is current, and its last transaction has ended with this

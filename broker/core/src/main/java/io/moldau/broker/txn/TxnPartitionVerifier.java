@@ -30,11 +30,17 @@ public final class TxnPartitionVerifier {
     /// @param error `NONE` if the producer may write
     /// @param ledElsewhere the partitions that were not added, because this node is not their
     ///   leader. Their batches must be rejected, even if this node becomes the leader meanwhile
-    public record Result(Errors error, List<PartitionId> ledElsewhere) {
-        public static final Result VERIFIED = of(Errors.NONE);
+    /// @param aborts the producer's number of aborts when the batches were admitted
+    public record Result(Errors error, List<PartitionId> ledElsewhere, int aborts) {
+        static final Result VERIFIED = of(Errors.NONE);
 
         static Result of(Errors error) {
-            return new Result(error, List.of());
+            return new Result(error, List.of(), 0);
+        }
+
+        /// Returns true if all batches may be appended.
+        public boolean isVerified() {
+            return error == Errors.NONE && ledElsewhere.isEmpty();
         }
     }
 
@@ -54,13 +60,16 @@ public final class TxnPartitionVerifier {
             boolean addsPartitions,
             int timeoutMs,
             DelayedRequest.Scheduler scheduler,
+            ProducerRequest request,
             Function<Result, CompletableFuture<T>> action) {
         var previous = lastWaiting.get(producer.producerId());
         if (previous == null && isVerified(transactionalId, producer, partitions)) {
-            return action.apply(Result.VERIFIED);
+            return action.apply(unlessLate(Result.VERIFIED, producer, request));
         }
         var result = new CompletableFuture<Result>();
-        var verified = result.thenApply(known -> new Verified<>(action.apply(known)));
+        var verified =
+                result.thenApply(known ->
+                        new Verified<>(action.apply(unlessLate(known, producer, request))));
         // A request that times out must not let its successor overtake its predecessor.
         var passed = previous == null ? verified : CompletableFuture.allOf(previous, verified);
         lastWaiting.put(producer.producerId(), passed);
@@ -85,6 +94,16 @@ public final class TxnPartitionVerifier {
                             result.complete(failure == null ? known : UNKNOWN);
                         });
         return verified.thenCompose(Verified::response);
+    }
+
+    private Result unlessLate(Result result, ProducerEpoch producer, ProducerRequest request) {
+        if (result.error() != Errors.NONE) {
+            return result;
+        }
+        var aborts = transactions.admitBatches(producer, request);
+        return aborts.isEmpty()
+                ? UNKNOWN
+                : new Result(Errors.NONE, result.ledElsewhere(), aborts.getAsInt());
     }
 
     private CompletableFuture<Result> addOrVerify(
@@ -131,7 +150,7 @@ public final class TxnPartitionVerifier {
                         : transactions
                                 .addToTransaction(role, transactionalId, producer, led, List.of())
                                 .thenApply(TxnPartitionVerifier::errorOf);
-        return error.thenApply(added -> new Result(added, isElsewhere.get(true)));
+        return error.thenApply(added -> new Result(added, isElsewhere.get(true), 0));
     }
 
     /// Converts the outcome to an error that producers expect in a Produce response.

@@ -1,6 +1,7 @@
 package io.moldau.broker.txn;
 
 import static io.moldau.broker.txn.TransactionFixture.NODE;
+import static io.moldau.broker.txn.TransactionFixture.REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
@@ -9,6 +10,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.MetadataCommand.UnfenceNode;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.ProducerEpochAssigned;
 import io.moldau.metadata.ProducerEpoch;
@@ -38,10 +40,10 @@ class FormerCoordinatorTest {
 
     @SuppressWarnings("ImmutableEnumChecker")
     enum Request {
-        COMMIT((coordinator, producer) -> coordinator.end(ID, producer, true, false)),
-        ABORT((coordinator, producer) -> coordinator.end(ID, producer, false, false)),
+        COMMIT((coordinator, producer) -> coordinator.end(ID, producer, true, false, REQUEST)),
+        ABORT((coordinator, producer) -> coordinator.end(ID, producer, false, false, REQUEST)),
         ADD_GROUP((coordinator, producer) ->
-                coordinator.addToTransaction(ID, producer, List.of(), List.of("late"))),
+                coordinator.addToTransaction(ID, producer, List.of(), List.of("late"), REQUEST)),
         INIT((coordinator, _) -> coordinator.initProducer(ID, 60_000, null));
 
         final BiFunction<TransactionCoordinator, ProducerEpoch, CompletableFuture<Outcome>> send;
@@ -76,6 +78,22 @@ class FormerCoordinatorTest {
 
             assertThat(transaction(fixture)).isEqualTo(next);
             assertThat(((Outcome.Rejected) late.join()).error()).isEqualTo(Errors.NOT_COORDINATOR);
+        }
+    }
+
+    @Test
+    void aNodeThatIsTheCoordinatorAgainRejectsARequestFromItsEarlierTerm() {
+        try (var fixture = new TransactionFixture(directory)) {
+            var producer = beginTransaction(fixture, List.of(NODE));
+            var next = continueAtOtherNode(fixture, producer);
+            fixture.store.apply(
+                    new UnfenceNode(NODE, fixture.store.image().node(NODE).nodeEpoch()));
+
+            var outcome = Request.COMMIT.send.apply(fixture.transactions, producer).join();
+
+            assertThat(transaction(fixture)).isEqualTo(next);
+            assertThat(((Outcome.Rejected) outcome).error())
+                    .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         }
     }
 
@@ -122,7 +140,7 @@ class FormerCoordinatorTest {
             var producer = beginTransaction(fixture, List.of(NODE));
             var next = continueAtOtherNode(fixture, producer);
 
-            var outcome = fixture.transactions.end(ID, producer, true, false).join();
+            var outcome = fixture.transactions.end(ID, producer, true, false, REQUEST).join();
 
             assertThat(transaction(fixture)).isEqualTo(next);
             assertThat(((Outcome.Rejected) outcome).error()).isEqualTo(Errors.NOT_COORDINATOR);
@@ -144,7 +162,9 @@ class FormerCoordinatorTest {
                                 1));
         var outcome = fixture.transactions.initProducer(ID, 60_000, null).join();
         var producer = ((ProducerEpochAssigned) outcome).producer();
-        fixture.transactions.addToTransaction(ID, producer, List.of(), List.of("first")).join();
+        fixture.transactions
+                .addToTransaction(ID, producer, List.of(), List.of("first"), REQUEST)
+                .join();
         return producer;
     }
 

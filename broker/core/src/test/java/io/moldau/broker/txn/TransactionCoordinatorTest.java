@@ -1,5 +1,6 @@
 package io.moldau.broker.txn;
 
+import static io.moldau.broker.txn.TransactionFixture.REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -39,7 +40,9 @@ class TransactionCoordinatorTest {
                     () -> observed.add(fixture.transactions.includes(producer, partitions));
 
             // when
-            fixture.transactions.addToTransaction("x", producer, partitions, List.of()).join();
+            fixture.transactions
+                    .addToTransaction("x", producer, partitions, List.of(), REQUEST)
+                    .join();
 
             // then
             assertThat(observed).containsExactly(false);
@@ -84,8 +87,10 @@ class TransactionCoordinatorTest {
             var outcome = fixture.transactions.initProducer("x", 60_000, null).join();
             var producer = ((ProducerEpochAssigned) outcome).producer();
             fixture.appendWithoutCommand(producer, withoutMarker);
-            fixture.transactions.addToTransaction("x", producer, List.of(other), List.of()).join();
-            fixture.transactions.end("x", producer, true, bumpsEpoch).join();
+            fixture.transactions
+                    .addToTransaction("x", producer, List.of(other), List.of(), REQUEST)
+                    .join();
+            fixture.transactions.end("x", producer, true, bumpsEpoch, REQUEST).join();
             await().until(() ->
                     fixture.replicaManager.image().transactions().allMarkersWritten("x"));
             var partition = fixture.replicaManager.partition(new TopicPartition("t", 0));
@@ -129,6 +134,7 @@ class TransactionCoordinatorTest {
                                     true,
                                     0,
                                     (_, _) -> () -> {},
+                                    REQUEST,
                                     _ ->
                                             CompletableFuture.completedFuture(
                                                     fixture.store
@@ -156,7 +162,9 @@ class TransactionCoordinatorTest {
                                             .initProducer("theirs", 60_000, null)
                                             .join())
                             .producer();
-            fixture.transactions.addToTransaction("theirs", theirs, partitions, List.of()).join();
+            fixture.transactions
+                    .addToTransaction("theirs", theirs, partitions, List.of(), REQUEST)
+                    .join();
 
             // when
             var error =
@@ -168,6 +176,7 @@ class TransactionCoordinatorTest {
                                     addsPartitions,
                                     0,
                                     (_, _) -> () -> {},
+                                    REQUEST,
                                     result -> CompletableFuture.completedFuture(result.error()));
 
             // then
@@ -184,7 +193,9 @@ class TransactionCoordinatorTest {
             var producer =
                     ((ProducerEpochAssigned) fixture.transactions.initProducer("x", 1, null).join())
                             .producer();
-            fixture.transactions.addToTransaction("x", producer, partitions, List.of()).join();
+            fixture.transactions
+                    .addToTransaction("x", producer, partitions, List.of(), REQUEST)
+                    .join();
 
             // when
             fixture.transactions.start();
@@ -199,8 +210,9 @@ class TransactionCoordinatorTest {
         var first =
                 ((ProducerEpochAssigned) fixture.transactions.initProducer(id, 60_000, null).join())
                         .producer();
-        fixture.transactions.addToTransaction(id, first, partitions, List.of()).join();
-        return ((ProducerEpochAssigned) fixture.transactions.end(id, first, true, true).join())
+        fixture.transactions.addToTransaction(id, first, partitions, List.of(), REQUEST).join();
+        return ((ProducerEpochAssigned)
+                        fixture.transactions.end(id, first, true, true, REQUEST).join())
                 .producer();
     }
 
@@ -214,7 +226,9 @@ class TransactionCoordinatorTest {
                     ((ProducerEpochAssigned)
                                     fixture.transactions.initProducer("open", 600_000, null).join())
                             .producer();
-            fixture.transactions.addToTransaction("open", open, partitions, List.of()).join();
+            fixture.transactions
+                    .addToTransaction("open", open, partitions, List.of(), REQUEST)
+                    .join();
             var idle = afterOneTransaction(fixture, "idle", partitions);
             fixture.limits = new TransactionLimits(900_000, 1, 1_000_000, 10);
 
@@ -226,7 +240,7 @@ class TransactionCoordinatorTest {
             assertThat(fixture.transactions.includes(open, partitions)).isTrue();
             assertThat(
                             fixture.transactions
-                                    .addToTransaction("idle", idle, partitions, List.of())
+                                    .addToTransaction("idle", idle, partitions, List.of(), REQUEST)
                                     .join())
                     .isInstanceOfSatisfying(
                             Outcome.Rejected.class,

@@ -27,6 +27,11 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /// A transaction coordinator on node 1, with real partitions and the real metadata state machine.
 public final class TransactionFixture implements AutoCloseable {
     public static final int NODE = 1;
+
+    /// A request on a producer's only connection.
+    public static final ProducerRequest REQUEST =
+            new ProducerRequest(0, () -> {}, () -> List.of(0));
+
     private static final String CLUSTER = "transactions";
 
     /// A marker is committed as soon as it is appended, so tests need not wait for a sync.

@@ -16,34 +16,23 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.Role;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the requests of a producer that keeps its epoch, when they take effect in a later
-/// transaction than their own.
-///
-/// Such a request looks like one of the later transaction. If the network has delayed it on its way
-/// to the current coordinator, no broker can reject it (KAFKA-17754), and only what it has changed
-/// is exempt from the other checks. It is a violation if its node has lost the role since the image
-/// by which it handled the request, or if the node itself has delayed it.
+/// Checks that no request of a producer that keeps its epoch takes effect in a later transaction
+/// than its own (KAFKA-17754).
 ///
 /// Below [FeatureLevel#ROLE_EPOCHS], the quorum cannot check the role. The transaction coordinator
 /// must then hold it in metadata that is at least as new as the request, and may lose it
-/// afterwards.
+/// afterwards. Only what such a request has changed is exempt from the other checks.
 @NullMarked
 final class LateRequestChecker {
     private final String transactionalId;
     private final SimCluster cluster;
     private final TransactionAtomicityChecker atomicityChecker;
     private final TransactionalOffsetChecker offsetChecker;
-
-    /// The nodes that have begun to handle an EndTxn request of an earlier transaction during the
-    /// current one.
-    private final Set<Integer> nodesWithLateEnd = new HashSet<>();
 
     /// The last index of the metadata log when a node began to handle an EndTxn request.
     private final Map<Arrival, Integer> indexAtArrival = new HashMap<>();
@@ -75,7 +64,6 @@ final class LateRequestChecker {
         transaction = newTransaction;
         producer = newProducer;
         requestedCommit = null;
-        nodesWithLateEnd.clear();
     }
 
     void onEndRequested(boolean commits) {
@@ -94,9 +82,10 @@ final class LateRequestChecker {
                         !latest.supports(FeatureLevel.ROLE_EPOCHS)
                                 && coordinatorIn(cluster.node(nodeId).image()).nodeId() == nodeId
                                 && coordinatorIn(latest).nodeId() != nodeId);
-        if (ofTransaction != transaction) {
-            nodesWithLateEnd.add(nodeId);
-        }
+        cluster.context()
+                .mark(
+                        Mark.DELAYED_END_REACHES_COORDINATOR,
+                        ofTransaction != transaction && coordinatorIn(latest).nodeId() == nodeId);
     }
 
     private Role.TransactionCoordinator coordinatorIn(ClusterImage image) {
@@ -150,13 +139,12 @@ final class LateRequestChecker {
                     handledAs,
                     current);
             require(
-                    nodesWithLateEnd.contains(submission.nodeId()),
-                    "node %s %s transaction %s of %s, although no such request has reached it since that began",
+                    !submission.image().supports(FeatureLevel.ROLE_EPOCHS),
+                    "node %s %s transaction %s of %s with the delayed EndTxn request of an earlier one",
                     submission.nodeId(),
                     action,
                     transaction,
                     transactionalId);
-            cluster.context().mark(Mark.DELAYED_END_REACHES_COORDINATOR, true);
             atomicityChecker.exempt(transaction);
         }
     }
@@ -208,7 +196,14 @@ final class LateRequestChecker {
                 offset,
                 transaction,
                 transactionalId);
-        cluster.context().mark(Mark.DELAYED_OFFSETS_REACH_COORDINATOR, true);
+        require(
+                atomicityChecker.isExempt(transaction)
+                        || atomicityChecker.isExempt(offsetChecker.transactionOf(offset)),
+                "node %s added the delayed offset %s of an earlier transaction to transaction %s of %s",
+                submission.nodeId(),
+                offset,
+                transaction,
+                transactionalId);
         offsetChecker.exempt(offset);
     }
 }

@@ -3,6 +3,7 @@ package io.moldau.chaos.sim.client;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.chaos.sim.client.TransactionRequestSender.Endpoint;
 import io.moldau.chaos.sim.client.TransactionRequestSender.Request;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis;
@@ -13,6 +14,7 @@ import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimRandom;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A producer that keeps its epoch (transaction version 1) adds each partition and group to the
 /// transaction before it writes there. After an abortable error, or if it gives up on a batch, it
-/// aborts the transaction and requests a new epoch (KIP-360).
+/// aborts the transaction and requests a new epoch (KIP-360). After a timeout, it may also abort
+/// and keep its epoch.
 public final class SimTransactionalProducer {
     private static final int TIMEOUT_MS = 300;
     private static final int BATCHES_MAX = 4;
@@ -140,8 +143,9 @@ public final class SimTransactionalProducer {
     private void initProducerId(@Nullable ProducerEpoch current) {
         producer = null;
         sendToCoordinator(
-                (node, reply) ->
-                        node.initProducerId(transactionalId, transactionTimeoutMs, current, reply),
+                (node, connection, reply) ->
+                        node.initProducerId(
+                                connection, transactionalId, transactionTimeoutMs, current, reply),
                 outcome -> {
                     switch (outcome) {
                         case Outcome.ProducerEpochAssigned(var initialized) ->
@@ -196,7 +200,7 @@ public final class SimTransactionalProducer {
         long minOffset = offsetChecker.committed();
         sender.<SimTransactionApis.FetchedOffsets>send(
                 sender.anyNode(),
-                (node, reply) -> node.fetchOffsets(offsetChecker.group(), reply),
+                (node, _, reply) -> node.fetchOffsets(offsetChecker.group(), reply),
                 fetched -> {
                     if (fetched == null) {
                         sender.scheduleStep(() -> fetchOffsets(then));
@@ -221,16 +225,30 @@ public final class SimTransactionalProducer {
                         retry.run();
                     };
             sendToCoordinator(
-                    (node, reply) -> node.addGroup(transactionalId, current, group, reply),
+                    (node, connection, reply) ->
+                            node.addGroup(connection, transactionalId, current, group, reply),
                     outcome -> onResponse(outcome, onAdded, retry));
             return;
         }
         sender.<Outcome>send(
                 sender.findGroupCoordinator(group),
-                (node, reply) ->
+                (node, connection, reply) ->
                         node.commitOffsets(
-                                transactionalId, current, !keepsEpoch, group, topic, offset, reply),
-                outcome -> onResponse(outcome, then, retry));
+                                connection,
+                                transactionalId,
+                                current,
+                                !keepsEpoch,
+                                group,
+                                topic,
+                                offset,
+                                reply),
+                outcome -> {
+                    if (outcome == null && mayAbortWithoutResponse()) {
+                        endTransaction(false, this::onTransactionEnded);
+                    } else {
+                        onResponse(outcome, then, retry);
+                    }
+                });
     }
 
     private void onResponse(@Nullable Outcome outcome, Runnable next, Runnable retry) {
@@ -422,7 +440,25 @@ public final class SimTransactionalProducer {
         sender.scheduleIfCurrent(
                 attemptId,
                 random.between(TIMEOUT_MS, 2 * TIMEOUT_MS),
-                keepsEpoch && batchRandom.chance(0.2) ? this::abortAndBumpEpoch : retry);
+                keepsEpoch && batchRandom.chance(0.3) ? () -> giveUp(partition, sequence) : retry);
+    }
+
+    /// Aborts the transaction although a batch has no response. librdkafka keeps its epoch, and
+    /// gives the batch's sequence to the next one.
+    private void giveUp(PartitionId partition, int sequence) {
+        if (mayAbortWithoutResponse()
+                && Scenario.TOPIC.equals(cluster.latestImage().topicName(partition.topicId()))) {
+            sequences[partition.partition()] = sequence;
+            endTransaction(false, this::onTransactionEnded);
+        } else {
+            abortAndBumpEpoch();
+        }
+    }
+
+    private boolean mayAbortWithoutResponse() {
+        return keepsEpoch
+                && cluster.latestImage().supports(FeatureLevel.COUNTED_ABORTS)
+                && batchRandom.chance(0.6);
     }
 
     private void addPartition(String topic, PartitionId partition, Runnable append) {
@@ -434,7 +470,8 @@ public final class SimTransactionalProducer {
                     append.run();
                 };
         sendToCoordinator(
-                (node, reply) -> node.addPartition(transactionalId, current, name, reply),
+                (node, connection, reply) ->
+                        node.addPartition(connection, transactionalId, current, name, reply),
                 outcome -> onResponse(outcome, onAdded, append));
     }
 
@@ -467,10 +504,11 @@ public final class SimTransactionalProducer {
                     case Scenario.COMPACTED_TOPIC -> cluster.scenario().compactedLog();
                     default -> -1;
                 };
-        sender.transmit(
-                node,
-                transactions ->
+        sender.<Appended>call(
+                Endpoint.of(node),
+                (transactions, connection, onNode) ->
                         transactions.append(
+                                connection,
                                 transactionalId,
                                 current,
                                 partition,
@@ -478,7 +516,8 @@ public final class SimTransactionalProducer {
                                 !keepsEpoch,
                                 options,
                                 () -> atomicityChecker.onAppending(node, logIndex, first),
-                                reply));
+                                onNode),
+                reply);
     }
 
     private ByteBuffer batchOf(String topic, long first, ProducerEpoch producer, int sequence) {
@@ -497,6 +536,7 @@ public final class SimTransactionalProducer {
             return;
         }
         var _ = sender.nextAttempt();
+        sender.onResponse();
         if (error == Errors.NONE) {
             hasAcknowledgedBatch = true;
             if (!atomicityChecker.isExempt(transaction)) {
@@ -521,9 +561,10 @@ public final class SimTransactionalProducer {
         }
         lateRequestChecker.onEndRequested(commits);
         sendToCoordinator(
-                (node, reply) -> {
+                (node, connection, reply) -> {
                     lateRequestChecker.onEndArrived(node.nodeId(), ended);
-                    node.endTransaction(transactionalId, current, commits, keepsEpoch, reply);
+                    node.endTransaction(
+                            connection, transactionalId, current, commits, keepsEpoch, reply);
                 },
                 outcome -> {
                     switch (outcome) {

@@ -1,18 +1,21 @@
 package io.moldau.chaos.sim.client;
 
+import io.moldau.chaos.sim.cluster.ProducerConnection;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.PartitionImage;
-import java.util.function.BiConsumer;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of one transactional producer, which waits for one response or timer at a
-/// time. A request that the producer no longer waits for still arrives and runs.
+/// time. A request that the producer no longer waits for still arrives and runs. As real clients
+/// do, the producer then gives up that request's connection.
 @NullMarked
 final class TransactionRequestSender {
     private final SimCluster cluster;
@@ -21,8 +24,27 @@ final class TransactionRequestSender {
     private int attempt;
     private int transactionCoordinator = 1;
 
-    /// A call to a node, and the consumer of its response.
-    interface Request<T> extends BiConsumer<SimTransactionApis, Consumer<@Nullable T>> {}
+    private long connections;
+    private Map.Entry<Endpoint, ProducerConnection> awaited =
+            Map.entry(Endpoint.of(0), new ProducerConnection(0));
+
+    /// The connections whose last response the producer has read.
+    private final Map<Endpoint, ProducerConnection> idle = new HashMap<>();
+
+    /// As in librdkafka, the transaction coordinator has a connection of its own.
+    record Endpoint(int nodeId, boolean isTransactionCoordinator) {
+        static Endpoint of(int nodeId) {
+            return new Endpoint(nodeId, false);
+        }
+    }
+
+    /// A call to a node.
+    interface Request<T> {
+        void send(
+                SimTransactionApis node,
+                ProducerConnection connection,
+                Consumer<@Nullable T> reply);
+    }
 
     TransactionRequestSender(SimCluster cluster, SimRandom random, boolean keepsEpoch) {
         this.cluster = cluster;
@@ -39,13 +61,13 @@ final class TransactionRequestSender {
         return attemptId == attempt;
     }
 
-    int anyNode() {
-        return cluster.randomNode(random).id();
+    Endpoint anyNode() {
+        return Endpoint.of(cluster.randomNode(random).id());
     }
 
     /// Returns the transaction coordinator that a random node reports, which may be stale. If it
     /// reports none, the producer uses the last one that it knows.
-    int findTransactionCoordinator(String transactionalId) {
+    Endpoint findTransactionCoordinator(String transactionalId) {
         var asked = cluster.randomNode(random);
         int reported =
                 CoordinatorPartition.ofTransactions(transactionalId, asked.image())
@@ -54,42 +76,57 @@ final class TransactionRequestSender {
         if (reported != PartitionImage.NO_LEADER) {
             transactionCoordinator = reported;
         }
-        return transactionCoordinator;
+        return new Endpoint(transactionCoordinator, true);
     }
 
     /// Returns the group coordinator that a random node reports. Without an offsets topic, every
     /// node serves the group, and a producer that keeps its epoch always uses the first.
-    int findGroupCoordinator(String group) {
+    Endpoint findGroupCoordinator(String group) {
         var asked = cluster.randomNode(random);
         int reported =
                 CoordinatorPartition.of(group, asked.image())
                         .map(CoordinatorPartition::node)
                         .orElse(keepsEpoch ? 1 : asked.id());
-        return reported == PartitionImage.NO_LEADER ? asked.id() : reported;
+        return Endpoint.of(reported == PartitionImage.NO_LEADER ? asked.id() : reported);
     }
 
     /// Sends a request. The callback receives null if it times out. For a producer that keeps its
     /// epoch, the timeout is shorter than most pauses.
-    <T> void send(int nodeId, Request<T> request, Consumer<@Nullable T> callback) {
+    <T> void send(Endpoint to, Request<T> request, Consumer<@Nullable T> callback) {
         int attemptId = nextAttempt();
         Consumer<@Nullable T> once =
                 response -> {
                     if (isCurrent(attemptId)) {
                         attempt++;
+                        if (response != null) {
+                            onResponse();
+                        }
                         callback.accept(response);
                     }
                 };
-        transmit(
-                nodeId,
-                node ->
-                        request.accept(
-                                node, response -> cluster.transmit(() -> once.accept(response))));
+        this.<T>call(to, request, response -> cluster.transmit(() -> once.accept(response)));
         long timeoutMs = keepsEpoch ? random.between(100, 500) : random.between(1_200, 2_500);
         cluster.schedule(timeoutMs, () -> once.accept(null));
     }
 
-    /// Delivers a request, unless the network drops it. Duplicates are rarer for a producer that
-    /// keeps its epoch, because each may exempt a transaction from the checks.
+    /// Sends a request of the current attempt. `reply` runs on the node.
+    <T> void call(Endpoint to, Request<T> request, Consumer<@Nullable T> reply) {
+        var reused = idle.remove(to);
+        var connection =
+                reused == null || reused.isClosed()
+                        ? new ProducerConnection(++connections)
+                        : reused;
+        awaited = Map.entry(to, connection);
+        transmit(to.nodeId(), node -> request.send(node, connection, reply));
+    }
+
+    /// Called when the producer has read the response to its last request.
+    void onResponse() {
+        idle.put(awaited.getKey(), awaited.getValue());
+    }
+
+    /// Delivers a request, unless the network drops it. A producer that keeps its epoch relies on
+    /// its connections, which can delay a request but never repeat it.
     void transmit(int nodeId, Consumer<SimTransactionApis> request) {
         if (cluster.network().shouldInject(SimFault.DROP, 0.03)) {
             return;
@@ -97,8 +134,11 @@ final class TransactionRequestSender {
         var node = cluster.node(nodeId);
         Runnable onArrival =
                 () -> node.deliverToBroker(broker -> request.accept(broker.transactions()));
-        cluster.schedule(cluster.network().delayMs(), onArrival);
-        if (cluster.network().shouldInject(SimFault.DUPLICATE, keepsEpoch ? 0.05 : 0.15)) {
+        boolean isLate = cluster.network().shouldInject(SimFault.DUPLICATE, 0.15);
+        if (!isLate || !keepsEpoch) {
+            cluster.schedule(cluster.network().delayMs(), onArrival);
+        }
+        if (isLate) {
             cluster.schedule(random.between(1, 1_500), onArrival);
         }
     }

@@ -8,9 +8,22 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
-/// A connection that never closes. A client ignores the response to a request that has timed out.
+/// A connection that does not break. A client ignores the response to a request that has timed out.
+///
+/// @param onClose runs if a handler closes the connection
 @NullMarked
-record OpenConnection(DelayedRequest.Scheduler scheduler) implements SimConnection {
+record OpenConnection(DelayedRequest.Scheduler scheduler, long number, Runnable onClose)
+        implements SimConnection {
+    OpenConnection(DelayedRequest.Scheduler scheduler) {
+        this(
+                scheduler,
+                0,
+                () -> {
+                    throw new IllegalStateException(
+                            "a handler must not close the simulated connection");
+                });
+    }
+
     /// Passes a request to its handler. A failure becomes `UNKNOWN_SERVER_ERROR`.
     <Q extends ApiMessage, S extends ApiMessage> CompletableFuture<S> handle(
             RequestHandler<Q, S> handler, Q request, short version) {
@@ -33,6 +46,6 @@ record OpenConnection(DelayedRequest.Scheduler scheduler) implements SimConnecti
 
     @Override
     public void close() {
-        throw new IllegalStateException("a handler must not close the simulated connection");
+        onClose.run();
     }
 }

@@ -11,7 +11,9 @@ import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.append.TransactionAppender;
 import io.moldau.broker.shard.Shard;
+import io.moldau.broker.txn.ProducerRequest;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.broker.txn.TransactionLimits;
 import io.moldau.broker.txn.TxnPartitionVerifier;
@@ -58,7 +60,6 @@ public final class SimTransactionApis {
 
     private static final short LATEST_VERSION = 5;
 
-    private final OpenConnection connection;
     private final InitProducerIdHandler initHandler;
     private final AddPartitionsToTxnHandler addPartitionsHandler;
     private final AddOffsetsToTxnHandler addOffsetsHandler;
@@ -98,7 +99,6 @@ public final class SimTransactionApis {
                 new TransactionCoordinator(metadata, replicaManager, () -> limits, shard, clock);
         verifier = new TxnPartitionVerifier(coordinator);
         var access = new MetadataAccess(metadata, MetadataPropagation.singleNode());
-        connection = new OpenConnection((delayMs, task) -> shard.schedule(delayMs, task)::cancel);
         initHandler =
                 new InitProducerIdHandler(new ProducerIdManager(nodeId(), access), coordinator);
         addPartitionsHandler = new AddPartitionsToTxnHandler(coordinator, access);
@@ -111,12 +111,28 @@ public final class SimTransactionApis {
         return replicaManager.nodeId();
     }
 
+    private OpenConnection accept(ProducerConnection connection) {
+        return new OpenConnection(
+                (delayMs, task) -> shard.schedule(delayMs, task)::cancel,
+                context.hooks().numbersConnections() ? connection.number() : 0,
+                () -> {
+                    context.mark(Mark.LATE_REQUEST_CLOSES_CONNECTION, true);
+                    connection.close();
+                });
+    }
+
+    private ProducerRequest requestOn(ProducerConnection connection, Object part) {
+        var accepted = accept(connection);
+        return new ProducerRequest(accepted.number(), accepted::close, () -> List.of(part));
+    }
+
     void onPublished(ClusterImage before, ClusterImage after) {
         coordinator.onImageChanged(before, after);
     }
 
     /// @param current null for a new instance of the producer
     public void initProducerId(
+            ProducerConnection connection,
             String transactionalId,
             int timeoutMs,
             @Nullable ProducerEpoch current,
@@ -129,7 +145,7 @@ public final class SimTransactionApis {
             request.setProducerId(current.producerId()).setProducerEpoch(current.epoch());
         }
         respond(
-                connection
+                accept(connection)
                         .handle(initHandler, request, LATEST_VERSION)
                         .thenApply(response ->
                                 outcomeOf(
@@ -140,6 +156,7 @@ public final class SimTransactionApis {
     }
 
     public void addPartition(
+            ProducerConnection connection,
             String transactionalId,
             ProducerEpoch producer,
             TopicPartition partition,
@@ -155,7 +172,7 @@ public final class SimTransactionApis {
                                 .setName(partition.topic())
                                 .setPartitions(List.of(partition.partition())));
         respond(
-                connection
+                accept(connection)
                         .handle(addPartitionsHandler, request, VERSION_WITHOUT_BUMP)
                         .thenApply(response -> {
                             var results =
@@ -170,6 +187,7 @@ public final class SimTransactionApis {
     }
 
     public void addGroup(
+            ProducerConnection connection,
             String transactionalId,
             ProducerEpoch producer,
             String group,
@@ -181,7 +199,7 @@ public final class SimTransactionApis {
                         .setProducerEpoch(producer.epoch())
                         .setGroupId(group);
         respond(
-                connection
+                accept(connection)
                         .handle(addOffsetsHandler, request, VERSION_WITHOUT_BUMP)
                         .thenApply(response -> outcomeOf(response.errorCode(), producer)),
                 reply);
@@ -205,6 +223,7 @@ public final class SimTransactionApis {
     }
 
     public void endTransaction(
+            ProducerConnection connection,
             String transactionalId,
             ProducerEpoch producer,
             boolean isCommit,
@@ -217,7 +236,7 @@ public final class SimTransactionApis {
                         .setProducerEpoch(producer.epoch())
                         .setCommitted(isCommit);
         respond(
-                connection
+                accept(connection)
                         .handle(
                                 endHandler,
                                 request,
@@ -237,6 +256,7 @@ public final class SimTransactionApis {
     /// handler does for a group without members. Any node serves the group if the cluster has no
     /// offsets topic.
     public void commitOffsets(
+            ProducerConnection connection,
             String transactionalId,
             ProducerEpoch producer,
             boolean addsGroup,
@@ -251,27 +271,40 @@ public final class SimTransactionApis {
                         .toList();
         var topics = List.of(new TopicCommits(topic.id(), Scenario.TOPIC, commits));
         long nowMs = clock.wallMs();
-        IntFunction<MetadataCommand> inEpoch =
-                epoch -> {
-                    var block = new CommitOffsets(group, nowMs, -1, topics, epoch).toBlock();
-                    return new TxnOffsetCommit(transactionalId, producer, addsGroup, block, nowMs);
-                };
+        IntFunction<TxnOffsetCommit> inEpoch =
+                epoch ->
+                        coordinator.offsetsCommand(
+                                transactionalId,
+                                producer,
+                                addsGroup,
+                                new CommitOffsets(group, nowMs, -1, topics, epoch));
         var mayBegin = coordinator.whenMayBegin(transactionalId, producer);
-        respond(mayBegin.thenCompose(_ -> submitAsGroupCoordinator(group, inEpoch)), reply);
+        respond(
+                mayBegin.thenCompose(_ -> submitAsGroupCoordinator(connection, group, inEpoch)),
+                reply);
     }
 
     private CompletableFuture<Outcome> submitAsGroupCoordinator(
-            String group, IntFunction<MetadataCommand> inEpoch) {
+            ProducerConnection connection, String group, IntFunction<TxnOffsetCommit> inEpoch) {
         var role = CoordinatorPartition.of(group, metadata.image());
         if (role.isPresent() && role.get().node() != nodeId()) {
             return CompletableFuture.completedFuture(
                     new Outcome.Rejected(
                             Errors.NOT_COORDINATOR, "Another node coordinates the group."));
         }
-        return metadata.submit(
+        var commit =
                 inEpoch.apply(
                         role.map(CoordinatorPartition::epoch)
-                                .orElse(MetadataCommand.ANY_COORDINATOR)));
+                                .orElse(MetadataCommand.ANY_COORDINATOR));
+        var request = requestOn(connection, ApiKeys.TXN_OFFSET_COMMIT);
+        return commit.addsGroup()
+                        || coordinator.admits(commit, request)
+                        || (context.hooks().trustsOpenConnections()
+                                && coordinator.admits(commit, request))
+                ? metadata.submit(commit)
+                : CompletableFuture.completedFuture(
+                        new Outcome.Rejected(
+                                Errors.COORDINATOR_LOAD_IN_PROGRESS, "The request may be late."));
     }
 
     /// The committed offsets of a group.
@@ -325,6 +358,7 @@ public final class SimTransactionApis {
     /// @param addsPartition whether the request adds its partition to the transaction (KIP-890)
     /// @param onVerified runs just before the batch is passed to the partition
     public void append(
+            ProducerConnection connection,
             String transactionalId,
             ProducerEpoch producer,
             PartitionId id,
@@ -346,6 +380,9 @@ public final class SimTransactionApis {
                                 addsPartition,
                                 options.timeoutMs(),
                                 this::startVerificationTimer,
+                                requestOn(
+                                        connection,
+                                        List.of(id, TransactionAppender.sequenceOf(batch))),
                                 result -> {
                                     var error =
                                             result.ledElsewhere().isEmpty()
@@ -354,7 +391,14 @@ public final class SimTransactionApis {
                                     var item = new AppendJob.Item(lookup, batch);
                                     if (error == Errors.NONE) {
                                         onVerified.run();
-                                        return append(item, options);
+                                        return append(
+                                                item,
+                                                new AppendOptions(
+                                                        options.acksAll(),
+                                                        options.timeoutMs(),
+                                                        options.transactionV2(),
+                                                        result.aborts(),
+                                                        null));
                                     }
                                     return CompletableFuture.completedFuture(
                                             new Appended(error, -1));

@@ -24,10 +24,10 @@ public enum Mark {
     /// Below feature level 15, an EndTxn request reaches a node that does not know yet that it is
     /// no longer the coordinator.
     FORMER_COORDINATOR_GETS_END_BEFORE_UPGRADE,
-    /// A delayed EndTxn request reaches the current coordinator, and ends a later transaction.
+    /// A delayed EndTxn request reaches the current coordinator during a later transaction.
     DELAYED_END_REACHES_COORDINATOR,
-    /// Delayed offsets reach the current group coordinator, and become part of a later transaction.
-    DELAYED_OFFSETS_REACH_COORDINATOR,
+    /// A node closes a connection that the producer has replaced.
+    LATE_REQUEST_CLOSES_CONNECTION,
     /// An unclean election has removed the marker of a producer that keeps its epoch.
     KEPT_EPOCH_LOSES_MARKER,
     /// A paused node runs a group member's request after the member has closed the connection.

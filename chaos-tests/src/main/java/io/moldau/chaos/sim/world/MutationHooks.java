@@ -68,6 +68,17 @@ public interface MutationHooks extends ReplicaStateMachineFactory {
         return true;
     }
 
+    /// Returns whether the broker tells a producer's newer connections from its older ones.
+    default boolean numbersConnections() {
+        return true;
+    }
+
+    /// Returns whether the broker admits offsets without a retry after an abort or a change of the
+    /// coordinator.
+    default boolean trustsOpenConnections() {
+        return false;
+    }
+
     /// Returns whether the broker requires sequence 0 for a transaction's first batch (KIP-890).
     default boolean checksFirstSequence() {
         return true;

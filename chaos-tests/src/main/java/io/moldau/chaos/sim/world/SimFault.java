@@ -66,7 +66,7 @@ public enum SimFault {
     SNAPSHOT,
     /// A client's connection breaks, and its in-flight messages are lost.
     DROP,
-    /// A client's request is delivered a second time, late and out of order.
+    /// A client's request is delivered late and out of order, and usually also in time.
     DUPLICATE,
     /// The coordinator of a group or of the transactions is killed, paused, isolated or fenced.
     COORDINATOR,

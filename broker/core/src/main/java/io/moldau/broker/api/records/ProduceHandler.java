@@ -92,7 +92,7 @@ public record ProduceHandler(
         var items = itemsOf(context, request);
         var producer = producerOf(items);
         if (producer == null) {
-            return append(context, request, items);
+            return append(context, request, items, 0);
         }
         if (request.transactionalId() == null) {
             // Without the id, WRITE on it cannot have been checked.
@@ -105,7 +105,8 @@ public record ProduceHandler(
         }
         var existing = partitionsOf(items);
         if (existing.isEmpty()) {
-            return append(context, request, items); // Rejects each batch, and opens no transaction.
+            return append(
+                    context, request, items, 0); // Rejects each batch, and opens no transaction.
         }
         return transactions.verify(
                 request.transactionalId(),
@@ -114,16 +115,18 @@ public record ProduceHandler(
                 context.apiVersion() >= IMPLICIT_ADD_VERSION,
                 request.timeoutMs(),
                 context.connection()::schedule,
+                context.producerRequest(() -> batchesOf(items)),
                 result ->
                         append(
                                 context,
                                 request,
-                                result.equals(TxnPartitionVerifier.Result.VERIFIED)
+                                result.isVerified()
                                         ? items
                                         : items.stream()
                                                 .map(item ->
                                                         afterVerification(context, item, result))
-                                                .toList()));
+                                                .toList(),
+                                result.aborts()));
     }
 
     /// Returns the item, or one with an error if its batch must not be appended.
@@ -150,12 +153,17 @@ public record ProduceHandler(
     }
 
     private CompletableFuture<ProduceResponseData> append(
-            RequestContext context, ProduceRequestData request, List<AppendJob.Item> items) {
+            RequestContext context,
+            ProduceRequestData request,
+            List<AppendJob.Item> items,
+            int aborts) {
         var options =
                 new AppendOptions(
                         request.acks() == ACKS_ALL,
                         request.timeoutMs(),
-                        context.apiVersion() >= IMPLICIT_ADD_VERSION);
+                        context.apiVersion() >= IMPLICIT_ADD_VERSION,
+                        aborts,
+                        null);
         return new AppendJob(replicaManager.appendScheduler(), items, options)
                 .withClient(context.connection())
                 .withLocalTime(context.localTime())
@@ -199,6 +207,19 @@ public record ProduceHandler(
             }
         }
         return partitions;
+    }
+
+    private record BatchId(PartitionId partition, int sequence) {}
+
+    private static List<BatchId> batchesOf(List<AppendJob.Item> items) {
+        var batches = new ArrayList<BatchId>(items.size());
+        for (var item : items) {
+            if (item.lookup() instanceof PartitionLookup.Found(var partition)
+                    && item.isTransactional()) {
+                batches.add(new BatchId(idOf(partition), item.sequence()));
+            }
+        }
+        return batches;
     }
 
     private record PartitionKey(Uuid topicId, String topic, int partition) {

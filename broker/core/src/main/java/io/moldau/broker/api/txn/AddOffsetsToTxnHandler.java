@@ -25,7 +25,12 @@ public record AddOffsetsToTxnHandler(TransactionCoordinator transactions)
         var id = request.transactionalId();
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .addToTransaction(id, producer, List.of(), List.of(request.groupId()))
+                .addToTransaction(
+                        id,
+                        producer,
+                        List.of(),
+                        List.of(request.groupId()),
+                        context.producerRequest())
                 .thenApply(outcome ->
                         response(
                                 TransactionErrors.forVersion(

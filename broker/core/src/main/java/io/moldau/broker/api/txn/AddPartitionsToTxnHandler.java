@@ -105,24 +105,22 @@ public record AddPartitionsToTxnHandler(
                             distinct(topics),
                             (topic, index) -> missingPartitionError(image, topic, index)));
         }
-        return transactions
-                .asCoordinator(
-                        transactionalId,
-                        role ->
-                                verifyOnly
-                                        ? verify(transactionalId, producer, partitions)
-                                        : transactions.addToTransaction(
-                                                role,
-                                                transactionalId,
-                                                producer,
-                                                partitions,
-                                                List.of()))
-                .thenApply(outcome -> {
-                    var versionedError =
-                            TransactionErrors.forVersion(
-                                    FENCED_VERSION, context, TransactionErrors.of(outcome));
-                    return results(topics, (_, _) -> versionedError);
-                });
+        var added =
+                verifyOnly
+                        ? transactions.asCoordinator(
+                                transactionalId, _ -> verify(transactionalId, producer, partitions))
+                        : transactions.addToTransaction(
+                                transactionalId,
+                                producer,
+                                partitions,
+                                List.of(),
+                                context.producerRequest());
+        return added.thenApply(outcome -> {
+            var versionedError =
+                    TransactionErrors.forVersion(
+                            FENCED_VERSION, context, TransactionErrors.of(outcome));
+            return results(topics, (_, _) -> versionedError);
+        });
     }
 
     private CompletableFuture<Outcome> verify(

@@ -34,7 +34,12 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
         boolean bumpsEpoch = context.apiVersion() >= EPOCH_BUMP_VERSION;
         var sender = new ProducerEpoch(request.producerId(), request.producerEpoch());
         return transactions
-                .end(request.transactionalId(), sender, request.committed(), bumpsEpoch)
+                .end(
+                        request.transactionalId(),
+                        sender,
+                        request.committed(),
+                        bumpsEpoch,
+                        context.producerRequest())
                 .thenApply(outcome -> {
                     var response = new EndTxnResponseData();
                     return switch (outcome) {

@@ -9,7 +9,6 @@ import io.moldau.env.Clock;
 import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
-import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
@@ -30,6 +29,7 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
+import org.jspecify.annotations.Nullable;
 
 /// `TxnOffsetCommit`, API key 28, versions 0–6: adds offsets to a transaction. They take effect
 /// atomically when the transaction commits.
@@ -107,26 +107,31 @@ public record TxnOffsetCommitHandler(
             CommitOffsets offsets,
             boolean addsGroup) {
         var producer = new ProducerEpoch(request.producerId(), request.producerEpoch());
-        Function<CommitOffsets, MetadataCommand> inTransaction =
-                commit ->
-                        new TxnOffsetCommit(
-                                request.transactionalId(),
-                                producer,
-                                addsGroup,
-                                commit.toBlock(),
-                                offsets.commitTimestampMs());
+        var id = request.transactionalId();
+        Function<CommitOffsets, @Nullable MetadataCommand> admit =
+                commit -> {
+                    var command = transactions.offsetsCommand(id, producer, addsGroup, commit);
+                    return context.apiVersion() >= IMPLICIT_ADD_VERSION
+                                    || transactions.admits(command, context.producerRequest())
+                            ? command
+                            : null;
+                };
         return transactions
-                .whenMayBegin(request.transactionalId(), producer)
+                .whenMayBegin(id, producer)
                 .thenCompose(_ ->
                         groups.commitInTransaction(
                                 offsets,
                                 request.memberId(),
                                 Optional.ofNullable(request.groupInstanceId()),
                                 request.generationIdOrMemberEpoch(),
-                                inTransaction))
+                                admit))
                 .thenCompose(outcome ->
                         MEMBER_ERRORS.contains(TransactionErrors.of(outcome))
-                                ? addOrVerifyGroup(context, request, inTransaction.apply(offsets))
+                                ? addOrVerifyGroup(
+                                                context,
+                                                request,
+                                                transactions.offsetsCommand(
+                                                        id, producer, addsGroup, offsets))
                                         .thenApply(added ->
                                                 added instanceof Outcome.Rejected ? added : outcome)
                                 : CompletableFuture.completedFuture(outcome));

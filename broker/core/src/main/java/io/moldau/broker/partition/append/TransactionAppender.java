@@ -93,6 +93,11 @@ public final class TransactionAppender {
         restoreLostMarkers();
         var producer = producerOf(records);
         var log = replica.logHandle().log().transactions();
+        if (image.get().transactions().abortsOf(producer) > options.aborts()) {
+            return AppendResult.Rejected.of(
+                    Errors.NOT_ENOUGH_REPLICAS,
+                    "the producer has aborted a transaction since the batch arrived");
+        }
         short openEpoch = log.openEpochOf(producer.producerId());
         if (openEpoch >= 0 && openEpoch == producer.epoch()) {
             return replica.append(records, options.prepared(), AppendMode.TRANSACTION);
@@ -137,7 +142,14 @@ public final class TransactionAppender {
             if (skipsBatch && !replica.logHandle().log().transactions().hasBatchesOf(producerId)) {
                 return rejectSequenceGap(records, options);
             }
-            return replica.append(records, options.prepared(), AppendMode.TRANSACTION);
+            var result = replica.append(records, options.prepared(), AppendMode.TRANSACTION);
+            // The batch in the log belongs to an earlier transaction. After an abort, librdkafka
+            // gives the sequence of an unacknowledged batch to other records.
+            return result instanceof AppendResult.Duplicate && options.aborts() > 0
+                    ? AppendResult.Rejected.of(
+                            Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                            "a batch of an earlier transaction has the same sequence")
+                    : result;
         }
         // The log rejects this batch. It validates the batch first, so that the producer of a
         // corrupt batch gets an error that makes it resend.

@@ -2,6 +2,7 @@ package io.moldau.broker.api.txn;
 
 import static io.moldau.broker.api.HandlerFixture.call;
 import static io.moldau.broker.api.HandlerFixture.error;
+import static io.moldau.broker.txn.TransactionFixture.REQUEST;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -265,6 +266,45 @@ class TransactionHandlersTest {
     }
 
     // ---- tests ----
+
+    /// Returns a producer that keeps its epoch, has aborted a transaction, and has begun the next.
+    private ProducerEpoch afterAbort(int records) {
+        var producer = begin();
+        addPartition(producer);
+        for (int sequence = 0; sequence < records; sequence++) {
+            assertThat(send(EXPLICIT_ADD, producer, sequence)).isEqualTo(Errors.NONE);
+        }
+        end(3, producer, false);
+        assertThat(addPartition(producer)).isEqualTo(Errors.NONE);
+        return producer;
+    }
+
+    @Test
+    void lateBatchesOfAnAbortedTransactionAreNotAppendedToTheNext() {
+        var producer = afterAbort(1);
+        long endOffset = onLog(PartitionLog::logEndOffset);
+
+        assertThat(send(EXPLICIT_ADD, producer, 1)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(send(EXPLICIT_ADD, producer, 2)).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+
+        assertThat(onLog(PartitionLog::logEndOffset)).isEqualTo(endOffset);
+    }
+
+    @Test
+    void afterAnAbortAProducerRepeatsOnlyOneBatch() {
+        var producer = afterAbort(1);
+
+        assertThat(Stream.of(1, 1, 2).map(sequence -> send(EXPLICIT_ADD, producer, sequence)))
+                .containsExactly(Errors.NOT_ENOUGH_REPLICAS, Errors.NONE, Errors.NONE);
+    }
+
+    @Test
+    void aBatchWithTheSequenceOfAnAbortedOneIsNotAcknowledged() {
+        var producer = afterAbort(1);
+        send(EXPLICIT_ADD, producer, 0);
+
+        assertThat(send(EXPLICIT_ADD, producer, 0)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    }
 
     @Test
     void recordsBecomeVisibleWhenTheirTransactionEnds() {
@@ -783,7 +823,9 @@ class TransactionHandlersTest {
     @Test
     void anOlderClientMayCommitForEveryGroupInThePartitionOfAnAddedGroup() {
         var producer = begin();
-        fixture.transactions.addToTransaction(ID, producer, List.of(), List.of("b")).join();
+        fixture.transactions
+                .addToTransaction(ID, producer, List.of(), List.of("b"), REQUEST)
+                .join();
 
         // The hash codes of b and g differ by the partition count.
         assertThat(commitOffset("g", 4, producer, 42, -1)).isEqualTo(Errors.NONE);

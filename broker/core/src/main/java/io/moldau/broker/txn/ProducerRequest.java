@@ -1,0 +1,15 @@
+package io.moldau.broker.txn;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/// What [LateRequestFence] needs to know about a request.
+///
+/// @param connection the number of its connection; a connection that this node accepted later has a
+///   higher one
+/// @param closeConnection closes that connection after the response
+/// @param parts supplies what the request asks for. A client sends a part again on the same
+///   connection only after it has read the response.
+@NullMarked
+public record ProducerRequest(long connection, Runnable closeConnection, Supplier<List<?>> parts) {}
