@@ -24,6 +24,7 @@ final class FaultInjectors {
             case ELECT -> AdminFaultInjector::elect;
             case BALANCE -> BalancerFaultInjector::changeReplicationFactor;
             case CLIENT_CRASH -> FaultInjectors::crashClient;
+            case LATE_REQUEST -> LateRequestInjector::inject;
             case TRUNCATE -> DiskFaultInjector.corrupting(false, LogCorruptor::truncate);
             case FLIP_BITS -> DiskFaultInjector.corrupting(false, LogCorruptor::flipBits);
             case STALE_LOG -> DiskFaultInjector::staleLog;

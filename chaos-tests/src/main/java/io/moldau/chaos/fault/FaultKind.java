@@ -52,6 +52,8 @@ public enum FaultKind {
 
     /// Crashes a client without a clean shutdown.
     CLIENT_CRASH(Family.CLIENT, 0, 0),
+    /// Delays requests of producers that keep their epoch until their later transactions.
+    LATE_REQUEST(Family.CLIENT, 1_000, 4_000),
 
     /// Truncates log segments of a stopped node.
     TRUNCATE(Family.DISK, 0, 1_500),
@@ -223,7 +225,8 @@ public enum FaultKind {
                         COORDINATOR_PAUSE,
                         REASSIGN,
                         ELECT,
-                        CLIENT_CRASH)
+                        CLIENT_CRASH,
+                        LATE_REQUEST)
                 .contains(this);
     }
 
@@ -246,7 +249,7 @@ public enum FaultKind {
 
     /// Returns false if every node keeps all its functions during the fault.
     boolean affectsNodes() {
-        return this != ELECT && this != CLIENT_CRASH && family != Family.STORE;
+        return this != ELECT && family != Family.CLIENT && family != Family.STORE;
     }
 
     /// Returns the name that is used on the command line.

@@ -134,6 +134,9 @@ public final class FaultSchedule {
     private static boolean excludes(FaultKind one, FaultKind other) {
         return (one.family() == Family.AVAILABILITY && other.affectsNodes())
                 || (one == FaultKind.COORDINATOR_PAUSE && other.family() == Family.PROCESS)
+                || (one == FaultKind.LATE_REQUEST
+                        && (other == FaultKind.COORDINATOR_PAUSE
+                                || other.family() == Family.AVAILABILITY))
                 || (one.family() == Family.STORE && other.family() == Family.STORE)
                 || (one.family() == Family.MEMBERS && other.changesAssignments())
                 || (one == FaultKind.FULL_RESTORE && other.changesAssignments());
@@ -192,6 +195,7 @@ public final class FaultSchedule {
                             ELECT,
                             BALANCE,
                             CLIENT_CRASH,
+                            LATE_REQUEST,
                             DISK_FULL,
                             LOG_DIR_HANG,
                             DISK_NEARLY_FULL,

@@ -290,6 +290,7 @@ public final class ChaosRun {
         others.removeIf(kind -> kind.family() == FaultKind.Family.AVAILABILITY);
         others.removeIf(kind -> kind.family() == FaultKind.Family.MEMBERS);
         others.remove(FaultKind.COORDINATOR_PAUSE);
+        others.remove(FaultKind.LATE_REQUEST);
         return others.isEmpty() ? kinds : others;
     }
 

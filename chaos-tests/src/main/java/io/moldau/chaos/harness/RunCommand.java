@@ -90,7 +90,7 @@ public final class RunCommand implements Callable<Integer> {
                         + " disks, availability, store, members; default: all except members and power-cut):",
                 "kill, fast-restart, term, rolling, pause, coordinator-pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
-                        + " balance, client-crash, truncate, flip-bits, stale-log, delete-index,"
+                        + " balance, client-crash, late-request, truncate, flip-bits, stale-log, delete-index,"
                         + " power-loss, disk-loss, disk-full, disk-hang, log-dir-hang,"
                         + " metadata-hang, disk-slow, disk-nearly-full, full-restore, disk-swap,"
                         + " log-dir-swap, log-dir-rollback, slow-node, vanish, rack-loss, store-stop, store-pause,"
@@ -394,6 +394,9 @@ public final class RunCommand implements Callable<Integer> {
                 && Collections.disjoint(
                         workloads(), Set.of(WorkloadKind.GROUP, WorkloadKind.TXN))) {
             kinds.remove(FaultKind.COORDINATOR_PAUSE);
+        }
+        if (faults.isEmpty() && !workloads().contains(WorkloadKind.TXN)) {
+            kinds.remove(FaultKind.LATE_REQUEST);
         }
         return kinds;
     }

@@ -18,9 +18,6 @@ final class CoordinatorTracker implements AutoCloseable {
 
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
-    /// A lookup may first have to time out at the former coordinator.
-    private static final Duration MOVE_TIMEOUT = Duration.ofMillis(ClientSettings.PROBE_TIMEOUT_MS);
-
     private final WorkloadConfig config;
     private final Map<Key, Integer> nodes = new ConcurrentHashMap<>();
     private final Thread thread = Thread.ofPlatform().name("coordinators").unstarted(this::run);
@@ -45,19 +42,6 @@ final class CoordinatorTracker implements AutoCloseable {
     /// Returns the coordinator of each tracked key that has one, in ascending order.
     List<Integer> nodes() {
         return nodes.values().stream().filter(node -> node != UNKNOWN).sorted().toList();
-    }
-
-    /// Returns true if another node than `earlier` is the coordinator, or becomes known as the
-    /// coordinator with the next lookups.
-    boolean hasMoved(Key key, int earlier) {
-        if (earlier == UNKNOWN) {
-            return false;
-        }
-        long deadlineNanos = System.nanoTime() + MOVE_TIMEOUT.toNanos();
-        while (nodeOf(key) == earlier && System.nanoTime() - deadlineNanos < 0) {
-            Threads.pause(INTERVAL.dividedBy(10));
-        }
-        return nodeOf(key) != earlier;
     }
 
     private void run() {

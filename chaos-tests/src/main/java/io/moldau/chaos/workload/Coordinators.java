@@ -15,7 +15,7 @@ final class Coordinators implements AutoCloseable {
 
     private final CoordinatorTracker tracker;
     private final RequestGate gate;
-    private volatile boolean fencesFormerCoordinators = true;
+    private volatile boolean rejectsLateRequests = true;
 
     Coordinators(WorkloadConfig config) {
         tracker = new CoordinatorTracker(config);
@@ -31,7 +31,7 @@ final class Coordinators implements AutoCloseable {
     }
 
     void expectFencing(boolean isExpected) {
-        fencesFormerCoordinators = isExpected;
+        rejectsLateRequests = isExpected;
     }
 
     /// @param id the transactional id or group id whose coordinator receives the request
@@ -54,24 +54,21 @@ final class Coordinators implements AutoCloseable {
                         });
     }
 
-    /// Like [#run], for a request whose copies the coordinator cannot tell from later requests.
+    /// Like [#run], for a request that does not name its transaction.
     ///
-    /// @param onCopyPending runs if the client may have repeated the request, and a correct cluster
-    ///   could still apply the first copy. A former coordinator must not, but the current one has
-    ///   to.
+    /// @param onCopyPending runs if the client may have repeated the request, and the cluster need
+    ///   not reject the first copy
     void run(CoordinatorRequest request, String id, Runnable call, Runnable onCopyPending) {
-        var key = request.keyOf(id);
         run(
                 request,
                 id,
                 () -> {
-                    int node = tracker.nodeOf(key);
                     long startNanos = System.nanoTime();
                     try {
                         call.run();
                     } finally {
-                        if (System.nanoTime() - startNanos >= REPEATED_NANOS
-                                && !(fencesFormerCoordinators && tracker.hasMoved(key, node))) {
+                        if (!rejectsLateRequests
+                                && System.nanoTime() - startNanos >= REPEATED_NANOS) {
                             onCopyPending.run();
                         }
                     }
@@ -81,5 +78,6 @@ final class Coordinators implements AutoCloseable {
     @Override
     public void close() {
         tracker.close();
+        gate.relay().close();
     }
 }

@@ -24,20 +24,19 @@ final class JavaProducerDriver implements ProducerDriver {
     private final KeySpace keys;
     private final KafkaProducer<byte[], byte[]> producer;
 
-    private JavaProducerDriver(WorkloadContext context, String transactionalId) {
+    private JavaProducerDriver(
+            WorkloadContext context, WorkloadConfig config, String transactionalId) {
         keys = context.keys();
-        producer =
-                PlainProducers.create(
-                        ClientSettings.transactional(context.config(), transactionalId));
+        producer = PlainProducers.create(ClientSettings.transactional(config, transactionalId));
     }
 
     /// Returns a producer that uses transaction version 2 if the cluster has it.
     static ProducerDriver current(WorkloadContext context, String transactionalId) {
-        return new JavaProducerDriver(context, transactionalId);
+        return new JavaProducerDriver(context, context.config(), transactionalId);
     }
 
     static ProducerDriver version1(WorkloadContext context, String transactionalId) {
-        var driver = new JavaProducerDriver(context, transactionalId);
+        var driver = new JavaProducerDriver(context, context.relayedConfig(), transactionalId);
         JavaClient.useTransactionVersion1(driver.producer);
         return driver;
     }

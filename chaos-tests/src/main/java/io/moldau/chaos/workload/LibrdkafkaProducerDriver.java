@@ -21,7 +21,9 @@ final class LibrdkafkaProducerDriver implements ProducerDriver {
         keys = context.keys();
         client =
                 PythonClientProcess.start(
-                                context.config(), WorkloadKind.LIBRDKAFKA.label(), transactionalId)
+                                context.relayedConfig(),
+                                WorkloadKind.LIBRDKAFKA.label(),
+                                transactionalId)
                         .orElseThrow(() -> new KafkaException("the Python client did not start"));
     }
 

@@ -13,19 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// Lets a fault choose the moment at which clients send their requests to a coordinator, or
 /// continue their open transactions.
 ///
-/// A client waits before it calls its library, so no request is ever delayed on the network.
-/// Thread-safe.
+/// A client waits before it calls its library. Only the [RequestRelay] delays requests on the
+/// network. Thread-safe.
 @NullMarked
 public final class RequestGate {
     /// Takes the place of a node for the clients that are in the middle of a transaction.
     private static final int OPEN_TRANSACTION = Integer.MIN_VALUE;
 
     private final Supplier<List<Integer>> coordinators;
+    private final RequestRelay relay = new RequestRelay();
     private volatile @Nullable Hold hold;
 
     /// @param coordinators supplies the result of [#coordinators()]
     public RequestGate(Supplier<List<Integer>> coordinators) {
         this.coordinators = coordinators;
+    }
+
+    /// Returns the relay through which the producers that keep their epoch connect.
+    public RequestRelay relay() {
+        return relay;
     }
 
     /// Returns the coordinator of each group and transactional id of the workload.

@@ -88,8 +88,8 @@ final class TransactionalProducer implements AutoCloseable {
 
     /// Returns false if the next transaction needs a new producer, and thus a new epoch.
     ///
-    /// A request that is delayed on its way to the current coordinator becomes part of the next
-    /// transaction with the same epoch, and no broker can prevent that (KAFKA-17754).
+    /// Until an upgrade is finalized, a delayed request can become part of the next transaction
+    /// with the same epoch.
     boolean mayBeginAnother() {
         return !hasPendingCopy;
     }

@@ -147,8 +147,8 @@ public final class Workload implements AutoCloseable {
         return context.coordinators().gate();
     }
 
-    /// Sets whether the cluster must discard the requests that wait in a former coordinator, which
-    /// is the default. Otherwise a producer that has repeated a request continues with a new epoch.
+    /// Sets whether the cluster must reject the late requests of earlier transactions, which is the
+    /// default. Otherwise a producer that has repeated a request continues with a new epoch.
     public void expectCoordinatorFencing(boolean isExpected) {
         context.coordinators().expectFencing(isExpected);
     }

@@ -108,4 +108,11 @@ record WorkloadContext(
             return null;
         }
     }
+
+    /// Returns the configuration of a client whose requests a fault can delay.
+    WorkloadConfig relayedConfig() {
+        return config.security().getOrDefault("security.protocol", "").endsWith("SSL")
+                ? config
+                : config.withBootstrap(coordinators.gate().relay().relayed(config.bootstrap()));
+    }
 }
