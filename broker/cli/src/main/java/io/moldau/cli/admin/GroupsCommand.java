@@ -350,11 +350,6 @@ public final class GroupsCommand extends CommandGroup {
                         "Where a partition has no offset %s, its nearest offset is used. For a time, use @TIME."
                                 .formatted(offset));
             }
-            if (target instanceof OffsetTarget.Shift
-                    && changes.stream().anyMatch(change -> change.before() == null)) {
-                printNotice(
-                        "Where the group has no offset, the shift starts at the end of the partition.");
-            }
         }
     }
 

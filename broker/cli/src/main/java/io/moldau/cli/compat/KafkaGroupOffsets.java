@@ -131,13 +131,6 @@ final class KafkaGroupOffsets {
             throws Exception {
         var current = OffsetLookups.consumerGroup(admin, group);
         var selected = OffsetLookups.selectExistingPartitions(admin, args.values("--topic"));
-        for (var partition : selected) {
-            if (args.has("--shift-by") && !current.offsets().containsKey(partition)) {
-                throw CliException.failure(
-                        "Cannot shift the offset of %s: the group has not committed one."
-                                .formatted(partition));
-            }
-        }
         var plan = ResetPlan.create(cluster, current, selected, target);
         OfflinePartitions.ofKnown(admin, plan.offline()).requireNone();
         if (args.has("--execute") && !args.has("--dry-run")) {

@@ -176,6 +176,14 @@ class UndeliveredRecordsTest {
         assertThat(node.commands().run(consume)).isEqualTo(MIXED);
     }
 
+    @Test
+    void aResetDoesNotShiftAnOffsetThatTheGroupLacks() {
+        var result = run("groups reset-offsets shifted --topic mixed --to +1 --execute");
+
+        assertThat(result.text()).contains("Cannot shift the offset of mixed-0");
+        assertThat(node.commands().run("consume mixed -e -G shifted" + FAST)).isEqualTo(MIXED);
+    }
+
     /// A pipe whose reader takes the first bytes and exits. All writes succeed.
     private static final class ShortReader extends ByteArrayOutputStream implements OutputTarget {
         private final int bytes;

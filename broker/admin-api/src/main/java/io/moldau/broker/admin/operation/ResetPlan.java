@@ -46,6 +46,16 @@ public record ResetPlan(
             Collection<TopicPartition> selected,
             OffsetTarget target) {
         var partitions = selected.isEmpty() ? group.offsets().keySet() : selected;
+        if (target instanceof OffsetTarget.Shift(var delta) && delta != 0) {
+            // It would start at the end of the log, and so pass the unread records.
+            for (var partition : partitions) {
+                if (group.offsets().getOrDefault(partition, -1L) < 0) {
+                    throw ApiException.invalid(
+                            "Cannot shift the offset of %s: the group has not committed one."
+                                    .formatted(partition));
+                }
+            }
+        }
         var resolved =
                 LogPositions.resolve(
                         new ClusterRequests(cluster), partitions, target, group.offsets());
