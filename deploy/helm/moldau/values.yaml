@@ -14,8 +14,7 @@ imagePullSecrets: []
 replicas: 3
 
 cluster:
-  # The pods that bootstrap the cluster and that later pods contact: 3, or 1 for development. It also determines the
-  # default replication factor and min.insync.replicas.
+  # The pods that bootstrap the cluster and that later pods contact: 3, or 1 for development.
   initialNodes: 3
   # Its key cluster-secret authenticates the nodes to each other, and during a rotation also previous-cluster-secret. By
   # default, it has the StatefulSet's name.

@@ -75,10 +75,6 @@ backup.retention.ms: {{ mul .retentionDays 86400000 | quote }}
 
 {{- /* The settings that `settings` can replace, as YAML. */}}
 {{- define "moldau.defaultSettings" -}}
-{{- $nodes := int .Values.cluster.initialNodes }}
-default.replication.factor: {{ $nodes }}
-offsets.topic.replication.factor: {{ $nodes }}
-min.insync.replicas: {{ min 2 $nodes }}
 {{- if .Values.auth.adminSecret }}
 sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer

@@ -153,6 +153,10 @@ public enum FeatureLevel {
     /// [TransactionImage#aborts()].
     COUNTED_ABORTS(20),
 
+    /// A cluster-wide config without `min.insync.replicas` means the derived value, and the stored
+    /// replication defaults are deleted.
+    DERIVED_REPLICATION(20),
+
     /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
     /// directory has a journal.
     DURABLE_WRITES(20);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which clusters get three replicas by default, and what `cluster health` says about the others.
+/// The replication defaults, and what `cluster health` says about topics with fewer replicas.
 @Tag(Tier.FULL)
 class ReplicationDefaultsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -82,7 +82,7 @@ class ReplicationDefaultsIT {
     }
 
     @Test
-    void aSingleNodeThatHasGrownKeepsItsDefaultsAndNamesItsTopics() throws Exception {
+    void aSingleNodeThatHasGrownGetsThreeReplicasAndNamesItsTopics() throws Exception {
         try (var cluster = AcceptanceSupport.startCluster("defaults-grown", 1);
                 var view = new ClusterView(cluster.bootstrap())) {
             produce(cluster, "orders");
@@ -93,13 +93,13 @@ class ReplicationDefaultsIT {
 
             view.awaitNodes(3);
             applyTheRemedy(cluster, view, "orders");
-            assertDefaults(view, "later", 1, 1);
+            assertDefaults(view, "later", 3, 2);
             cluster.kill();
         }
     }
 
     @Test
-    void anUpgradedClusterKeepsItsDefaultsAndItsExitStatusAlsoWhenItIsRestored() throws Exception {
+    void anUpgradedClusterGetsTheDefaultsAndKeepsItsExitStatusAlsoWhenItIsRestored() throws Exception {
         // given
         var url = Files.createDirectories(directory.resolve("store")).toUri().toString();
         var key = Files.writeString(directory.resolve("key"), UUID.randomUUID() + "\n");
@@ -124,7 +124,7 @@ class ReplicationDefaultsIT {
 
             // then
             applyTheRemedy(cluster, view, "orders");
-            assertDefaults(view, "upgraded", 1, 1);
+            assertDefaults(view, "upgraded", 3, 2);
             run(cluster, "backup create");
             cluster.kill();
         }
@@ -132,7 +132,7 @@ class ReplicationDefaultsIT {
                 var view = new ClusterView(cluster.bootstrap())) {
             cluster.restore("--from", url, "--key-file", key.toString());
 
-            assertDefaults(view, "restored", 1, 1);
+            assertDefaults(view, "restored", 3, 2);
             cluster.kill();
         }
     }

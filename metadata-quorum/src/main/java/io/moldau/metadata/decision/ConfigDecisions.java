@@ -4,6 +4,7 @@ import static io.moldau.metadata.decision.Decision.done;
 import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
@@ -66,6 +67,17 @@ public final class ConfigDecisions {
         var topic = Objects.requireNonNull(image.topic(resource.name()));
         var changed = BulkPartitionUpdate.apply(topic, image, affectedIn(image), _ -> {});
         return changed == null ? image : new ImageEdit(image).put(changed).build();
+    }
+
+    /// Returns `after`, with its partitions re-evaluated if its cluster-wide config was loaded from
+    /// a backup and has other values for them.
+    public static ClusterImage afterLoad(ClusterImage before, ClusterImage after) {
+        return after.supports(FeatureLevel.DERIVED_REPLICATION)
+                        && PartitionRules.differ(
+                                before.configs(PartitionRules.CLUSTER_DEFAULTS),
+                                after.configs(PartitionRules.CLUSTER_DEFAULTS))
+                ? reevaluateAll(after)
+                : after;
     }
 
     static ClusterImage reevaluateAll(ClusterImage image) {

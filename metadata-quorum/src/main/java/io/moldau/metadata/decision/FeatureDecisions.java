@@ -72,11 +72,26 @@ public final class FeatureDecisions {
                         ? BulkPartitionUpdate.apply(
                                 edit.build(), PartitionImage::reassigning, _ -> {})
                         : edit.build();
-        return !image.supports(FeatureLevel.DERIVED_MIN_ISR)
-                        && FeatureLevel.DERIVED_MIN_ISR.isIn(level)
-                        && PartitionRules.hasDefaultMinIsr(image)
-                ? ConfigDecisions.reevaluateAll(raised)
-                : raised;
+        var derived =
+                !image.supports(FeatureLevel.DERIVED_MIN_ISR)
+                                && FeatureLevel.DERIVED_MIN_ISR.isIn(level)
+                                && PartitionRules.hasDefaultMinIsr(image)
+                        ? ConfigDecisions.reevaluateAll(raised)
+                        : raised;
+        return !image.supports(FeatureLevel.DERIVED_REPLICATION)
+                        && FeatureLevel.DERIVED_REPLICATION.isIn(level)
+                ? withoutStoredDefaults(derived)
+                : derived;
+    }
+
+    /// This can only raise the effective `min.insync.replicas`, so every ELR stays valid.
+    private static ClusterImage withoutStoredDefaults(ClusterImage image) {
+        var stored = image.configs(PartitionRules.CLUSTER_DEFAULTS);
+        var chosen = StoredDefaults.removeFrom(stored);
+        return chosen.equals(stored)
+                ? image
+                : ConfigDecisions.reevaluateAll(
+                        new ImageEdit(image).configs(PartitionRules.CLUSTER_DEFAULTS, chosen).build());
     }
 
     /// Returns a rejection if the cluster's feature level does not support the command, otherwise

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// state of an import, and two topic configurations. The partition's leader uses the same
 /// configuration values.
 ///
-/// @param configuredMinIsr the stored `min.insync.replicas`; see [#minIsr(int)]
+/// @param configuredMinIsr `min.insync.replicas` of three or more replicas; see [#minIsr(int)]
 /// @param derivesMinIsr whether nobody has chosen that value
 /// @param uncleanElections `unclean.leader.election.enable`
 /// @param countsAddingReplicas see [#countsAddingReplicas(ClusterImage)]
@@ -29,26 +29,28 @@ public record PartitionRules(
         boolean uncleanElections,
         boolean countsAddingReplicas,
         int featureLevel) {
-    /// An entry of the cluster-wide config that is present until a node's static config or an
-    /// operator sets `min.insync.replicas`.
-    public static final String DEFAULT_MIN_ISR_MARK =
-            "started-with:" + TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+    /// The derived `min.insync.replicas` of three or more replicas.
+    private static final int REPLICATED_MIN_ISR = 2;
 
-    public static final String DEFAULT_MIN_ISR = "2";
-
-    private static final ConfigResource CLUSTER_DEFAULTS =
+    static final ConfigResource CLUSTER_DEFAULTS =
             new ConfigResource(ConfigResource.Type.BROKER, "");
 
-    /// Resolves each configuration from the topic's override, then the cluster-wide default, then
-    /// Kafka's default.
+    /// Resolves each configuration from the topic's override, then the cluster-wide config, then
+    /// the default.
     public static PartitionRules of(String topic, ClusterImage image) {
-        var minIsr = setting(topic, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, image);
-        var unclean = setting(topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, image);
+        return of(image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)), image);
+    }
+
+    /// Returns the rules of a topic with these overrides.
+    public static PartitionRules of(Map<String, String> overrides, ClusterImage image) {
+        var minIsr = setting(overrides, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, image);
+        var unclean = setting(overrides, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, image);
+        boolean derivesMinIsr = derivesMinIsr(overrides, image);
         return new PartitionRules(
                 image.nodes(),
                 image.kafkaImport(),
-                parseMinIsr(minIsr),
-                derivesMinIsr(overridesOf(topic, image), image),
+                derivesMinIsr ? REPLICATED_MIN_ISR : parseMinIsr(minIsr),
+                derivesMinIsr,
                 Boolean.parseBoolean(unclean),
                 countsAddingReplicas(image),
                 image.featureLevel());
@@ -62,11 +64,13 @@ public record PartitionRules(
         return !image.supports(FeatureLevel.BALANCER);
     }
 
-    /// Returns true if the cluster has the default of a new cluster, which nobody has chosen.
+    /// Returns true if the cluster's `min.insync.replicas` is not chosen, but depends on the number
+    /// of replicas.
     public static boolean hasDefaultMinIsr(ClusterImage image) {
         var entries = image.configs(CLUSTER_DEFAULTS);
-        return entries.containsKey(DEFAULT_MIN_ISR_MARK)
-                && DEFAULT_MIN_ISR.equals(entries.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));
+        return entries.containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
+                ? StoredDefaults.hasMarkedMinIsr(entries)
+                : image.supports(FeatureLevel.DERIVED_REPLICATION);
     }
 
     private static boolean derivesMinIsr(Map<String, String> overrides, ClusterImage image) {
@@ -81,7 +85,9 @@ public record PartitionRules(
     ///
     /// @param replicas without those that a reassignment is adding
     public int minIsr(int replicas) {
-        return derivesMinIsr && replicas == 2 ? 1 : configuredMinIsr;
+        boolean hasFew =
+                replicas == 2 || (replicas == 1 && supports(FeatureLevel.DERIVED_REPLICATION));
+        return derivesMinIsr && hasFew ? 1 : configuredMinIsr;
     }
 
     public int minIsr(PartitionImage partition) {
@@ -107,12 +113,9 @@ public record PartitionRules(
         return partition == null ? rules.configuredMinIsr : rules.minIsr(partition);
     }
 
-    private static Map<String, String> overridesOf(String topic, ClusterImage image) {
-        return image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
-    }
-
-    private static @Nullable String setting(String topic, String name, ClusterImage image) {
-        var topicOverride = overridesOf(topic, image).get(name);
+    private static @Nullable String setting(
+            Map<String, String> overrides, String name, ClusterImage image) {
+        var topicOverride = overrides.get(name);
         return topicOverride == null
                 ? image.configs(CLUSTER_DEFAULTS).get(name)
                 : topicOverride.strip();

@@ -1,6 +1,7 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.LogSettings;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
@@ -17,24 +18,24 @@ final class BootstrapSettings {
     private BootstrapSettings() {}
 
     /// Returns the command with which the first node of a cluster initializes
-    /// [CommonSettings#ELECTION_SETTINGS]. A controller-only node leaves the values that it does
-    /// not set to the first broker.
+    /// [CommonSettings#ELECTION_SETTINGS]. Values that it does not set are left to the defaults.
     ///
-    /// @param isImported whether the cluster comes from Kafka, where writes were subject to the
-    ///   brokers' `min.insync.replicas`, not the controller's
     /// @param newNodes the number of nodes that bootstrap the cluster; 0 if it is restored
-    static AlterConfigs command(BrokerConfig firstNode, boolean isImported, int newNodes) {
+    static AlterConfigs command(BrokerConfig firstNode, ClusterImage image, int newNodes) {
+        // In Kafka, writes were subject to the brokers' value, not the controller's.
+        boolean isImported = image.kafkaImport().hasStarted();
+        boolean setsMinIsr =
+                firstNode.staticConfig().containsKey(MIN_ISR)
+                        && !(isImported && firstNode.role() == NodeRole.CONTROLLER);
         var initialValues = new ArrayList<ConfigChange>();
-        if (!isImported && ReplicationDefaults.applyTo(firstNode.originals(), newNodes)) {
-            new TreeMap<>(ReplicationDefaults.initialEntries(firstNode.staticConfig()))
+        if (!isImported) {
+            new TreeMap<>(ReplicationDefaults.initialEntries(newNodes, setsMinIsr, image))
                     .forEach((name, value) -> initialValues.add(ifAbsent(name, value)));
         }
-        if (firstNode.role() != NodeRole.CONTROLLER
-                || (!isImported && firstNode.staticConfig().containsKey(MIN_ISR))) {
-            initialValues.add(
-                    ifAbsent(
-                            MIN_ISR,
-                            Integer.toString(firstNode.getInt(LogSettings.MIN_INSYNC_REPLICAS))));
+        if (setsMinIsr) {
+            int minIsr = firstNode.getInt(LogSettings.MIN_INSYNC_REPLICAS);
+            initialValues.add(ifAbsent(MIN_ISR, Integer.toString(minIsr)));
+            initialValues.addAll(ReplicationDefaults.chosenMark(image));
         }
         if (firstNode.getBoolean(LogSettings.UNCLEAN_LEADER_ELECTION_ENABLE)) {
             initialValues.add(ifAbsent(UNCLEAN, "true"));

@@ -149,9 +149,11 @@ public final class CommonSettings {
         return Map.copyOf(changed);
     }
 
-    /// Returns the dynamic cluster-wide defaults, without the marks of [ReplicationDefaults].
+    /// Returns the dynamic cluster-wide defaults, with the [ReplicationDefaults] and without their
+    /// marks.
     static Map<String, String> clusterWideConfig(ClusterImage image) {
-        Map<String, String> changed = new HashMap<>(image.configs(ALL_NODES));
+        Map<String, String> changed = new HashMap<>(ReplicationDefaults.clusterWideDefaults(image));
+        changed.putAll(image.configs(ALL_NODES));
         changed.keySet().removeIf(CommonSettings::isReport);
         return Map.copyOf(changed);
     }
@@ -269,21 +271,6 @@ public final class CommonSettings {
         return name.equals(UNCLEAN) || BalancerSettingDefinitions.CONTROLLER_NAMES.contains(name);
     }
 
-    /// Returns `change` to the cluster-wide defaults, or a rejection if it removes
-    /// `min.insync.replicas`, which leader elections need.
-    static ConfigAlteration rejectMinIsrRemoval(
-            Map<String, String> before, ConfigAlteration change) {
-        return change instanceof ConfigAlteration.Accepted(var after)
-                        && before.containsKey(MIN_ISR)
-                        && !after.containsKey(MIN_ISR)
-                ? new ConfigAlteration.Rejected(
-                        Errors.INVALID_CONFIG,
-                        MIN_ISR
-                                + " cannot be removed from the cluster-wide config; set it to"
-                                + " another value instead.")
-                : change;
-    }
-
     /// Returns the static values of a node that do not apply, each mapped to the value that applies
     /// instead.
     static Map<String, String> overriddenValues(
@@ -375,7 +362,7 @@ public final class CommonSettings {
     }
 
     private static String electionValue(String name, ClusterImage image) {
-        String changed = image.configs(ALL_NODES).get(name);
+        String changed = clusterWideConfig(image).get(name);
         return changed != null
                 ? changed
                 : SettingTable.broker(name).flatMap(Setting::defaultValue).orElseThrow();

@@ -67,15 +67,14 @@ public record ConfigChangeValidator(BrokerConfig broker) {
 
     /// Validates IncrementalAlterConfigs for the cluster-wide default.
     public ConfigAlteration allBrokers(Map<String, String> current, List<Operation> operations) {
-        return CommonSettings.rejectMinIsrRemoval(
-                current, applyAll(current, operations, clusterDefaultRules()));
+        return applyAll(current, operations, clusterDefaultRules());
     }
 
     /// Validates AlterConfigs for the cluster-wide default.
     public ConfigAlteration replaceAllBrokers(
             Map<String, String> current, List<Operation> operations) {
         var kept = ReplicationDefaults.keptOnReplacement(current);
-        return CommonSettings.rejectMinIsrRemoval(
+        return ReplicationDefaults.checkOmission(
                 current, applyAll(kept, operations, clusterDefaultRules()));
     }
 

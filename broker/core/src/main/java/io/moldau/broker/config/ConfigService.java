@@ -105,13 +105,13 @@ public final class ConfigService implements ImageListener {
     /// @param newNodes the number of nodes that bootstrap the cluster; 0 if it is restored, because
     ///   the backup has the defaults
     public AlterConfigs bootstrapCommand(int newNodes) {
-        return BootstrapSettings.command(initialConfig, image.kafkaImport().hasStarted(), newNodes);
+        return BootstrapSettings.command(initialConfig, image, newNodes);
     }
 
-    /// Returns the command with which this node's `min.insync.replicas` replaces that of the
-    /// [ReplicationDefaults], if it has one.
+    /// Returns the command with which this node's `min.insync.replicas` takes precedence over the
+    /// [ReplicationDefaults], if one is needed.
     public Optional<AlterConfigs> minIsrCommand() {
-        return ReplicationDefaults.replaceMinIsr(
+        return ReplicationDefaults.chooseMinIsr(
                 initialConfig.node(), initialConfig.staticConfig(), image);
     }
 

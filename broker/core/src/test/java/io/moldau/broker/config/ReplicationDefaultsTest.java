@@ -12,6 +12,10 @@ import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.metadata.machine.MetadataMachine;
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import io.moldau.metadata.FeatureLevel;
+import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ class ReplicationDefaultsTest {
         bootstrap(size);
 
         assertDefaults(3, 2);
+        assertThat(image.configs(CommonSettings.ALL_NODES)).isEmpty();
         var config = nodes.get(1).current();
         assertThat(config.describeClusterDefault())
                 .extracting(ConfigEntry::name)
@@ -44,13 +49,14 @@ class ReplicationDefaultsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void aClusterThatHasGrownKeepsItsDefaults(int size) {
+    void aClusterThatHasGrownHasThreeReplicas(int size) {
         bootstrap(size);
+        assertDefaults(size, 1);
 
         start(size + 1, 3);
         start(size + 2, 4);
 
-        assertDefaults(1, 1);
+        assertDefaults(3, 2);
     }
 
     @ParameterizedTest
@@ -61,10 +67,10 @@ class ReplicationDefaultsTest {
                 "controller.quorum.bootstrap.servers=a:9093,b:9093,c:9093",
                 "zookeeper.connect=zk:2181"
             })
-    void kafkasConfigurationGetsKafkasDefaults(String setting) {
+    void kafkasConfigurationGetsTheSameDefaults(String setting) {
         bootstrap(3, setting);
 
-        assertDefaults(1, 1);
+        assertDefaults(3, 2);
     }
 
     @Test
@@ -112,36 +118,46 @@ class ReplicationDefaultsTest {
     }
 
     @Test
-    void theFactorIsAtMostTheNumberOfBrokers() {
+    void aNodeOfANewClusterCountsBeforeItHasRegistered() {
         start(1, 3);
         start(2, 3);
 
-        assertDefaults(2, 2);
+        assertDefaults(3, 2);
     }
 
     @Test
-    void replacingTheClusterWideConfigKeepsTheFactor() {
+    void theDefaultsFollowAClusterThatShrinks() {
         bootstrap(3);
+        nodes.remove(3);
 
-        var result =
-                new ConfigChangeValidator(nodes.get(1).current())
-                        .replaceAllBrokers(
-                                image.configs(CommonSettings.ALL_NODES),
-                                List.of(new Operation(OpType.SET, MIN_ISR, "2")));
-        var changes =
-                ((ConfigAlteration.Accepted) result)
-                        .overrides().entrySet().stream()
-                                .map(entry -> ConfigChange.set(entry.getKey(), entry.getValue()))
-                                .toList();
-        apply(new AlterConfigs(CommonSettings.ALL_NODES, changes, true));
+        apply(new MetadataCommand.UnregisterNode(3));
+
+        assertDefaults(2, 1);
+    }
+
+    @Test
+    void deletingTheClustersMinIsrRestoresTheDefault() {
+        bootstrap(3, MIN_ISR + "=1");
+
+        alter(ConfigChange.delete(MIN_ISR));
 
         assertDefaults(3, 2);
-        assertThat(ReplicationDefaults.topicOverrides(2, Map.of(), image)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 1", "3, 2", "5, 2"})
+    void theMinIsrFollowsTheReplicasUnlessItIsSet(int replicas, int minIsr) {
+        bootstrap(3);
+        assertThat(ReplicationDefaults.minIsr(replicas, image)).isEqualTo(minIsr);
+
+        setMinIsr(2);
+
+        assertThat(ReplicationDefaults.minIsr(replicas, image)).isEqualTo(2);
     }
 
     @Test
-    void twoReplicasNeedOnlyOneInSyncUnlessSomeoneHasChosenAValue() {
-        bootstrap(3);
+    void theMinIsrOfTwoReplicasIsStoredOnlyWhileANodeMayNotDeriveIt() {
+        start(1, 3);
         var chosen = Map.of(MIN_ISR, "2");
 
         assertThat(ReplicationDefaults.topicOverrides(2, Map.of(), image))
@@ -149,12 +165,73 @@ class ReplicationDefaultsTest {
         assertThat(ReplicationDefaults.topicOverrides(2, chosen, image)).isEqualTo(chosen);
         assertThat(ReplicationDefaults.topicOverrides(1, Map.of(), image)).isEmpty();
         assertThat(ReplicationDefaults.topicOverrides(3, Map.of(), image)).isEmpty();
-        setMinIsr(2);
+        raise(FeatureLevel.NEWEST);
         assertThat(ReplicationDefaults.topicOverrides(2, Map.of(), image)).isEmpty();
     }
 
+    /// The entries are those that 0.5.0 stores. Only a chosen value may remain.
+    @ParameterizedTest
+    @CsvSource({
+        "1, false, false, , 2",
+        "2, false, false, 2, 2",
+        "2, true, true, , 2",
+        "1, true, false, 1, 1",
+        "3, true, false, 3, 3"
+    })
+    void finalizationAndRestoresDeleteTheStoredDefaults(
+            int stored, boolean beganWithThree, boolean isMarked, String kept, int minIsr) {
+        var entries = new HashMap<>(Map.of(MIN_ISR, Integer.toString(stored)));
+        if (beganWithThree) {
+            entries.put("started-with:" + FACTOR, "3");
+        }
+        if (isMarked) {
+            entries.put("started-with:" + MIN_ISR, "2");
+        }
+        upgradeFrom(entries);
+        var before = image;
+        assertDefaults(3, stored);
+        assertThat(image.configs(CommonSettings.ALL_NODES)).isEqualTo(entries);
+
+        raise(FeatureLevel.NEWEST);
+
+        assertDefaults(3, minIsr);
+        assertThat(image.configs(CommonSettings.ALL_NODES))
+                .isEqualTo(kept == null ? Map.of() : Map.of(MIN_ISR, kept))
+                .isEqualTo(ReplicationDefaults.restored(CommonSettings.ALL_NODES, before, image));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void finalizationKeepsTheValueOneIfThisVersionHasSeenItChosen(boolean isInAFile) {
+        upgradeFrom(Map.of(MIN_ISR, "1"));
+        if (isInAFile) {
+            start(2, 3, MIN_ISR + "=1");
+        } else {
+            setMinIsr(1);
+        }
+
+        raise(FeatureLevel.NEWEST);
+
+        assertDefaults(3, 1);
+        assertThat(image.configs(CommonSettings.ALL_NODES)).isEqualTo(Map.of(MIN_ISR, "1"));
+    }
+
+    /// Starts three nodes in a cluster of the level before the derived defaults.
+    private void upgradeFrom(Map<String, String> entries) {
+        IntStream.rangeClosed(1, 3).forEach(id -> start(id, 1));
+        var changes = new ArrayList<ConfigChange>();
+        entries.forEach((name, value) -> changes.add(ConfigChange.set(name, value)));
+        apply(new AlterConfigs(CommonSettings.ALL_NODES, changes, true));
+        raise(FeatureLevel.DERIVED_REPLICATION.number() - 1);
+    }
+
+    private void raise(int level) {
+        apply(new MetadataCommand.RaiseFeatureLevel(image.clusterId(), level));
+    }
+
     private void assertDefaults(int factor, int minIsr) {
-        assertThat(PartitionRules.of("t", image).configuredMinIsr()).isEqualTo(minIsr);
+        int replicas = minIsr == 1 && nodes.size() < 3 ? factor : ReplicationDefaults.REPLICAS;
+        assertThat(PartitionRules.of("t", image).minIsr(replicas)).isEqualTo(minIsr);
         for (var node : nodes.values()) {
             var described = new HashMap<String, String>();
             node.current()
@@ -167,15 +244,19 @@ class ReplicationDefaultsTest {
     }
 
     private void setMinIsr(int value) {
-        var changes = List.of(ConfigChange.set(MIN_ISR, Integer.toString(value)));
+        alter(ConfigChange.set(MIN_ISR, Integer.toString(value)));
+    }
+
+    private void alter(ConfigChange change) {
         var all = CommonSettings.ALL_NODES;
-        apply(new AlterConfigs(all, ReplicationDefaults.withMarks(all, changes), false));
+        apply(new AlterConfigs(all, ReplicationDefaults.withMarks(all, List.of(change), image), false));
     }
 
     private void bootstrap(int size, String... settings) {
         for (int id = 1; id <= size; id++) {
             start(id, size, settings);
         }
+        raise(FeatureLevel.NEWEST);
     }
 
     /// Starts or restarts a node as `BrokerNode` does.

@@ -76,6 +76,13 @@ final class ConfigImporter {
                     "it uses tiered storage, and Moldau cannot read the objects of a Kafka plug-in: copy it with moldau link, or set remote.storage.enable=false and remote.log.delete.on.disable=true in Kafka, which deletes them");
         } else if (isIgnored(resource, name, value)) {
             findings.omit(subject, "--ignore-setting names it");
+        } else if (resource.type() == ConfigResource.Type.BROKER
+                && resource.isDefault()
+                && name.equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
+                && value.trim().equals("1")) {
+            findings.omit(
+                    subject,
+                    "Kafka stores the value 1 by default; here the default is 2 for three or more replicas");
         } else if (OBSOLETE.matcher(name).matches()) {
             findings.omit(subject, "it has no effect since Kafka 4.0");
         } else {

@@ -3,15 +3,16 @@ package io.moldau.broker.app;
 import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CordonedLogDirs;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.NodeImage;
 import io.moldau.quorum.MetadataQuorum;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the first nodes of a new cluster wait for the third one before they serve clients. The
-/// default replication factor is limited to the registered brokers, so a topic that was created
-/// earlier would have too few replicas.
+/// Makes the first nodes of a new cluster wait for each other before they serve clients. The
+/// [ReplicationDefaults] depend on the registered brokers, their settings and the feature level.
 final class InitialNodes {
     private static final Logger LOGGER = LoggerFactory.getLogger(InitialNodes.class);
 
@@ -20,21 +21,29 @@ final class InitialNodes {
 
     private final CompletableFuture<Void> registered = new CompletableFuture<>();
 
+    private final int memberCount;
+
     /// @param memberCount the known members of the quorum; 0 if this node has started before
     InitialNodes(MetadataQuorum quorum, int memberCount) {
-        if (memberCount >= ReplicationDefaults.REPLICAS && isIncomplete(quorum.image())) {
+        this.memberCount = memberCount;
+        if (memberCount > 1 && isIncomplete(quorum.image())) {
             quorum.follow(this::onImage, (_, image) -> onImage(image));
         } else {
             registered.complete(null);
         }
     }
 
-    private static boolean isIncomplete(ClusterImage image) {
-        return ReplicationDefaults.areIn(image)
-                && image.nodes().keySet().stream()
-                                .filter(id -> CordonedLogDirs.areReported(image, id))
-                                .count()
-                        < ReplicationDefaults.REPLICAS;
+    private boolean isIncomplete(ClusterImage image) {
+        var reported =
+                image.nodes().values().stream()
+                        .filter(node -> CordonedLogDirs.areReported(image, node.id()))
+                        .toList();
+        boolean lacksBrokers =
+                reported.size() < memberCount
+                        && reported.stream().filter(NodeImage::isBroker).count()
+                                < ReplicationDefaults.REPLICAS;
+        var level = FeatureLevel.DERIVED_REPLICATION;
+        return image.isAboutToReach(level) && (lacksBrokers || !image.supports(level));
     }
 
     private void onImage(ClusterImage image) {
@@ -47,8 +56,8 @@ final class InitialNodes {
         return !registered.isDone();
     }
 
-    /// Returns when three nodes have registered and reported their settings, the time is up, or
-    /// this node has failed.
+    /// Returns when the nodes have registered and reported their settings, the time is up, or this
+    /// node has failed.
     void await(CompletableFuture<String> failure) {
         CompletableFuture.anyOf(registered, failure)
                 .completeOnTimeout(null, TIMEOUT_S, TimeUnit.SECONDS)
@@ -56,7 +65,7 @@ final class InitialNodes {
         if (registered.complete(null) && !failure.isDone()) {
             LOGGER.atWarn()
                     .log(
-                            "serving clients although fewer than three nodes have registered; new topics get fewer replicas until the missing nodes are started");
+                            "serving clients although some nodes of the new cluster have not registered; start or remove them, because topics may need them for their replicas");
         }
     }
 }

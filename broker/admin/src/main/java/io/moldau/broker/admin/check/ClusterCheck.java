@@ -10,6 +10,7 @@ import io.moldau.broker.admin.model.NodeFindings;
 import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.PageFormats;
+import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.BackupSettings;
 import io.moldau.broker.config.definition.LogSettings;
@@ -58,10 +59,9 @@ public record ClusterCheck(ApiCall call, QuorumStatus quorum, BrokerConfig confi
                         call.image(),
                         quorum.voters().stream().map(QuorumStatus.Replica::id).toList(),
                         names -> call.describable(ResourceType.TOPIC, names, name -> name));
+        int factor = config.getInt(LogSettings.DEFAULT_REPLICATION_FACTOR);
         findings.addAll(
-                placement.replicas(
-                        config.getInt(LogSettings.DEFAULT_REPLICATION_FACTOR),
-                        config.getInt(LogSettings.MIN_INSYNC_REPLICAS)));
+                placement.replicas(factor, ReplicationDefaults.minIsr(factor, call.image())));
         findings.add(placement.voters());
         findings.addAll(placement.racks());
         findings.addAll(backups(call.image()));

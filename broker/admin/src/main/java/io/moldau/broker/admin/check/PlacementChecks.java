@@ -39,7 +39,9 @@ record PlacementChecks(
                     Check.REPLICAS.warning(
                             "A new topic gets %s and min.insync.replicas=%s by default."
                                     .formatted(count(defaultFactor, "replica"), defaultMinIsr),
-                            "Restart the brokers with default.replication.factor=3, and run 'moldau configs set brokers min.insync.replicas=2'."));
+                            defaultFactor < TOLERANT_COUNT
+ ? "Restart the brokers without default.replication.factor, or with the value 3. A broker that is being drained does not count for the default."
+ : "Run 'moldau configs set brokers min.insync.replicas=2'."));
         }
         addRisks(findings);
         describe(topic -> rules(topic).minIsr(topic) == 1 && riskOf(topic).isEmpty())

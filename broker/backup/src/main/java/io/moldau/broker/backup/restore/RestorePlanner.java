@@ -150,8 +150,9 @@ public final class RestorePlanner {
         }
         var assignment = assign(name, id, source);
         int replicas = assignment.getFirst().size();
-        // A single topic is validated like any new one. A whole cluster gets the backup's defaults.
+        // A single topic is validated like any new one. A whole cluster gets the backup's settings.
         if (request.isWholeCluster()
+                && !image.supports(FeatureLevel.DERIVED_MIN_ISR)
                 && replicas != source.partitions().getFirst().targetReplicas().size()) {
             topic.putAllConfigs(
                     ReplicationDefaults.topicOverrides(

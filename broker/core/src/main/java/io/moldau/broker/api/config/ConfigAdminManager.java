@@ -127,7 +127,7 @@ public final class ConfigAdminManager {
                                             resource,
                                             steps.stream()
                                                     .map(step -> command(resource, step, after))
-                                                    .toList()),
+                                                    .toList(), metadata.image()),
                                     false),
                             dryRun);
         };
@@ -150,11 +150,11 @@ public final class ConfigAdminManager {
                             after,
                             new AlterConfigs(
                                     resource,
-                                    after.entrySet().stream()
+                                    ReplicationDefaults.withMarks(resource, after.entrySet().stream()
                                             .map(entry ->
                                                     MetadataCommand.ConfigChange.set(
                                                             entry.getKey(), entry.getValue()))
-                                            .toList(),
+                                            .toList(), metadata.image()),
                                     true),
                             dryRun);
         };
@@ -188,7 +188,7 @@ public final class ConfigAdminManager {
             case TOPIC -> changes.topic(current, steps);
             case BROKER ->
                     resource.isDefault()
-                            ? changes.allBrokers(current, steps)
+                            ? ReplicationDefaults.checkDeletion(current, changes.allBrokers(current, steps), metadata.image())
                             : changes.broker(current, steps);
             case GROUP -> changes.group(current, steps);
             case CLIENT_METRICS -> ConfigChangeValidator.clientMetrics(current, steps);

@@ -234,15 +234,15 @@ public final class LogSettings {
                     "default.replication.factor",
                     1,
                     "The replication factor of a new topic that is auto-created or whose"
-                            + " request specifies none. If no node sets it, it is 3 in a cluster"
-                            + " that was bootstrapped with three or more nodes.");
+                            + " request specifies none. If no node sets it, it is the number of"
+ + " brokers, at most 3.");
     public static final Setting MIN_INSYNC_REPLICAS =
             ofInt(
                             "min.insync.replicas",
                             1,
                             "The number of in-sync replicas that a write with acks=all"
                                     + " requires, capped by the replication factor. If it is not set, it is"
-                                    + " 2 in a cluster that was bootstrapped with three or more nodes.")
+                                    + " 2 for a partition with three or more replicas.")
                     .withValidator(Range.atLeast(1))
                     .clusterWide();
     public static final Setting AUTO_CREATE_TOPICS_ENABLE =

@@ -167,7 +167,7 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
     }
 
     @Test
-    void theClustersMinInsyncReplicasIsChangedButNeverRemoved() {
+    void theClustersMinInsyncReplicasIsNotRemovedBeforeItCanBeDerived() {
         // given
         var name = "min.insync.replicas";
         set(ALL_NODES, name, "2");
@@ -181,7 +181,7 @@ class AlterConfigsHandlersTest extends ConfigHandlersTestBase {
         assertThat(error(deleted.errorCode())).isEqualTo(Errors.INVALID_CONFIG);
         assertThat(omitted).isEqualTo(Errors.INVALID_CONFIG);
         assertThat(changed).isEqualTo(Errors.NONE);
-        assertThat(fixture.image().configs(ALL_NODES)).isEqualTo(Map.of(name, "3"));
+        assertThat(fixture.image().configs(ALL_NODES)).containsEntry(name, "3");
     }
 
     /// Plug-ins and scripts use custom configs. Kafka 4.3.1 also describes them without the value.

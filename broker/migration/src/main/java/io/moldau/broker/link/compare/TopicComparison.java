@@ -2,6 +2,7 @@ package io.moldau.broker.link.compare;
 
 import static io.moldau.broker.text.NameLists.summary;
 
+import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkException;
@@ -152,6 +153,8 @@ final class TopicComparison {
             BiConsumer<String, String> differs,
             BiConsumer<String, String> note) {
         var overrides = image.configs(TopicConfigs.resourceOf(topic.getName()));
+        var copy = image.topic(topic.getName());
+        var effective = copy == null ? overrides : ReplicationDefaults.withMinIsr(copy.partitions().getFirst().originalReplicaCount(), overrides, image);
         var local = scope.link().settings().get();
         TopicConfigs.valuesOf(config)
                 .forEach((name, there) -> {
@@ -163,7 +166,7 @@ final class TopicComparison {
                     }
                     var here =
                             SettingTable.topic(name).isPresent()
-                                    ? local.topicValue(name, overrides)
+                                    ? local.topicValue(name, effective)
                                     : "not supported";
                     if (TopicConfigs.isSame(here, there)) {
                         return;

@@ -73,15 +73,15 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
         return TieredTopicRules.conflict(local, after);
     }
 
-    /// @param automatic the overrides that any new topic with as many replicas gets here
+    /// @param inherited the values that a topic with as many replicas has here, unless it overrides them
     public static TopicConfigs of(
-            Config source, BrokerConfig local, Map<String, String> automatic) {
+            Config source, BrokerConfig local, Map<String, String> inherited) {
         var validator = new ConfigChangeValidator(local);
-        var overrides = new TreeMap<>(automatic);
+        var overrides = new TreeMap<String, String>();
         var unsupported = new TreeSet<String>();
         valuesOf(source)
                 .forEach((name, value) -> {
-                    if (isOverride(source, name) || needsOverride(name, value, local, automatic)) {
+                    if (isOverride(source, name) || needsOverride(name, value, local, inherited)) {
                         switch (validator.replaceTopic(Map.of(name, value))) {
                             case ConfigAlteration.Accepted(var accepted) ->
                                     overrides.putAll(accepted);
@@ -121,11 +121,11 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
     }
 
     private static boolean needsOverride(
-            String name, String value, BrokerConfig local, Map<String, String> automatic) {
+            String name, String value, BrokerConfig local, Map<String, String> inherited) {
         if (!INHERITED.contains(name)) {
             return false;
         }
-        var here = local.topicValue(name, automatic);
+        var here = local.topicValue(name, inherited);
         return !isSame(value, here) && !isMoreDurable(name, here, value);
     }
 

@@ -90,11 +90,11 @@ final class TopicSync {
                                     configs.get(TopicConfigs.resourceOf(name)),
                                     "read its configuration");
                     int factor = factorOfCopy(description, replicas);
-                    var automatic =
-                            ReplicationDefaults.withDerivedMinIsr(factor, Map.of(), link.image());
-                    var copied = TopicConfigs.of(config, link.settings().get(), automatic);
+                    var inherited = ReplicationDefaults.withMinIsr(factor, Map.of(), link.image());
+                    var copied = TopicConfigs.of(config, link.settings().get(), inherited);
                     unsupported.addAll(copied.unsupported());
-                    sync(linked, description, factor, copied.overrides());
+                    var overrides = ReplicationDefaults.topicOverrides(factor, copied.overrides(), link.image());
+                    sync(linked, description, factor, overrides);
                 }
             } catch (LinkException e) {
                 skipped.put(name, e.getMessage());

@@ -37,13 +37,13 @@ class TopicConfigsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1", "2"})
-    void anAutomaticMinIsrIsNeverBelowTheSources(String inherited) {
+    @CsvSource({"1, {}", "2, {min.insync.replicas=2}"})
+    void aDerivedMinIsrIsOverriddenOnlyIfItIsBelowTheSources(String inherited, String expected) {
         var source = new Config(List.of(new ConfigEntry(TopicConfigs.MIN_ISR, inherited)));
 
         var configs = TopicConfigs.of(source, LOCAL, Map.of(TopicConfigs.MIN_ISR, "1"));
 
-        assertThat(configs.overrides()).isEqualTo(Map.of(TopicConfigs.MIN_ISR, inherited));
+        assertThat(configs.overrides()).hasToString(expected);
     }
 
     @ParameterizedTest
