@@ -85,7 +85,7 @@ metadata:
     app.kubernetes.io/name: moldau
     app.kubernetes.io/instance: "moldau"
   annotations:
-    moldau/pod-checksum: "551c92e3d68b7c8d1555c088ea88fe2f892e0539f61b06b95ed1ce656ffce575"
+    moldau/pod-checksum: "17fd25327d83962b6e4c3a8a4d914e8eedd7dc8df6f305ac4ccad7b5e674d34b"
 spec:
   serviceName: moldau-nodes
   replicas: 3
@@ -147,11 +147,8 @@ spec:
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             - {name: KAFKA_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(POD_NAME).moldau-nodes.$(POD_NAMESPACE).svc:9092"}
-            - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
             - {name: KAFKA_LISTENERS, value: "PLAINTEXT://:9092"}
             - {name: KAFKA_LOG_DIRS, value: "/var/lib/moldau"}
-            - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
-            - {name: KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR, value: "3"}
             - {name: MOLDAU_CLUSTER_LISTEN, value: ":9094"}
             # It stays the same when nodes are added.
             - {name: MOLDAU_JOIN, value: "moldau-0.moldau-nodes,moldau-1.moldau-nodes,moldau-2.moldau-nodes"}
