@@ -198,7 +198,8 @@ final class LogAppender {
         if (states.entry(producerId) == null) {
             var reason = producers.rejectNewProducer(config.maxProducerIds());
             if (reason != null) {
-                return Rejected.of(Errors.POLICY_VIOLATION, reason);
+                // Producers retry this error, and with most others they drop the records.
+                return Rejected.of(Errors.NOT_ENOUGH_REPLICAS, reason);
             }
         }
         int first = BatchLayout.baseSequence(batch, at);

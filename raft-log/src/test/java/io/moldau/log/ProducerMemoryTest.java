@@ -125,7 +125,7 @@ class ProducerMemoryTest {
         rejection = "full";
 
         // then
-        assertThat(send(2, 0)).isEqualTo(Rejected.of(Errors.POLICY_VIOLATION, "full"));
+        assertThat(send(2, 0)).isEqualTo(Rejected.of(Errors.NOT_ENOUGH_REPLICAS, "full"));
         assertThat(send(1, 1)).isInstanceOf(Appended.class);
         var replicated = batch(3, 0);
         BatchLayout.putOffsetAndEpoch(replicated, replicated.position(), log.logEndOffset(), EPOCH);

@@ -99,7 +99,8 @@ class ReplicationDefaultsIT {
     }
 
     @Test
-    void anUpgradedClusterGetsTheDefaultsAndKeepsItsExitStatusAlsoWhenItIsRestored() throws Exception {
+    void anUpgradedClusterGetsTheDefaultsAndKeepsItsExitStatusAlsoWhenItIsRestored()
+            throws Exception {
         // given
         var url = Files.createDirectories(directory.resolve("store")).toUri().toString();
         var key = Files.writeString(directory.resolve("key"), UUID.randomUUID() + "\n");

@@ -91,7 +91,9 @@ public final class FeatureDecisions {
         return chosen.equals(stored)
                 ? image
                 : ConfigDecisions.reevaluateAll(
-                        new ImageEdit(image).configs(PartitionRules.CLUSTER_DEFAULTS, chosen).build());
+                        new ImageEdit(image)
+                                .configs(PartitionRules.CLUSTER_DEFAULTS, chosen)
+                                .build());
     }
 
     /// Returns a rejection if the cluster's feature level does not support the command, otherwise

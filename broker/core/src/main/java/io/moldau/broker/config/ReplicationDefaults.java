@@ -72,18 +72,20 @@ public final class ReplicationDefaults {
         return PartitionRules.of(Map.of(), image).minIsr(replicas);
     }
 
-    /// Returns the entries that stand in for the derived values in a new cluster, until its
-    /// feature level is raised.
+    /// Returns the entries that stand in for the derived values in a new cluster, until its feature
+    /// level is raised.
     ///
     /// @param nodeCount the nodes that bootstrap the cluster
-    static Map<String, String> initialEntries(int nodeCount, boolean setsMinIsr, ClusterImage image) {
+    static Map<String, String> initialEntries(
+            int nodeCount, boolean setsMinIsr, ClusterImage image) {
         if (nodeCount < REPLICAS || image.supports(FeatureLevel.DERIVED_REPLICATION)) {
             return Map.of();
         }
         var factor = Integer.toString(REPLICAS);
         return setsMinIsr
                 ? Map.of(FACTOR_MARK, factor)
-                : Map.of(FACTOR_MARK, factor, MIN_ISR, MARKED_MIN_ISR, MIN_ISR_MARK, MARKED_MIN_ISR);
+                : Map.of(
+                        FACTOR_MARK, factor, MIN_ISR, MARKED_MIN_ISR, MIN_ISR_MARK, MARKED_MIN_ISR);
     }
 
     /// Returns the command with which a broker's own `min.insync.replicas` replaces the default, or
@@ -171,8 +173,8 @@ public final class ReplicationDefaults {
                 : change;
     }
 
-    /// Returns the config of a resource that `target` takes over from a backup. The defaults that an
-    /// earlier release has stored must not replace the derived ones.
+    /// Returns the config of a resource that `target` takes over from a backup. The defaults that
+    /// an earlier release has stored must not replace the derived ones.
     public static Map<String, String> restored(
             ConfigResource resource, ClusterImage backup, ClusterImage target) {
         return resource.equals(ALL_NODES)

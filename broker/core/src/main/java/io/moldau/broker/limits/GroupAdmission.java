@@ -123,7 +123,11 @@ final class GroupAdmission {
                             .sum());
         }
         if (limit >= 0 && !topologyBytes.fits(bytes, limit)) {
-            return reject(ResourceLimit.MEMBER_BYTES, topologyBytes, bytes, limit);
+            var rejection = reject(ResourceLimit.MEMBER_BYTES, topologyBytes, bytes, limit);
+            return new Outcome.Rejected(
+                    rejection.error(),
+                    rejection.message()
+                            + " It applies to the topologies of all streams groups. Delete unused groups or raise the limit.");
         }
         var rejection = memory.admitGrowth(TOPOLOGY_FACTOR * bytes);
         topologyBytes.add(rejection == null ? bytes : 0);
@@ -169,8 +173,8 @@ final class GroupAdmission {
         return rejection;
     }
 
-    /// The estimate counts a request twice if the client had to retry it. The rejection is fatal to
-    /// clients, so they get a retriable error until a sample confirms that the limit is reached.
+    /// The estimate counts a request twice if the client had to retry it. The limit is therefore
+    /// reported only once a sample confirms that it is reached.
     private static Outcome.Rejected reject(
             ResourceLimit limit, SampledCount count, long amount, long value) {
         return count.exceedsSample(amount, value) ? limit.reject(value) : MetadataMemory.RECOUNTING;

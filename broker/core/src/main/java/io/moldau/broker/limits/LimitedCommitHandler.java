@@ -33,10 +33,11 @@ final class LimitedCommitHandler
     @Override
     public CompletableFuture<OffsetCommitResponseData> handle(
             RequestContext context, OffsetCommitRequestData request) {
-        var rejection = admission.check(request).join(); // Complete for a commit.
-        if (rejection == null) {
+        var exceeded = admission.check(request).join(); // Complete for a commit.
+        if (exceeded == null) {
             return handler.handle(context, request);
         }
+        var rejection = RetriableRejections.of(request, exceeded);
         var replacing = request.duplicate();
         var adding = new OffsetCommitRequestData();
         moveNewState(replacing, adding);

@@ -30,9 +30,11 @@ final class LimitedHandler<Q extends ApiMessage, S extends ApiMessage>
 
     private CompletableFuture<S> handle(
             RequestContext context, Q request, Outcome.@Nullable Rejected rejection) {
-        return rejection == null
-                ? handler.handle(context, request)
-                : CompletableFuture.completedFuture(
-                        handler.errorResponse(request, rejection.error(), rejection.message()));
+        if (rejection == null) {
+            return handler.handle(context, request);
+        }
+        var sent = RetriableRejections.of(request, rejection);
+        return CompletableFuture.completedFuture(
+                handler.errorResponse(request, sent.error(), sent.message()));
     }
 }

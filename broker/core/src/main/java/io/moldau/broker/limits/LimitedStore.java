@@ -70,21 +70,19 @@ public final class LimitedStore implements MetadataStore {
         var created = createdBy(command, image);
         if (created.isEmpty()) {
             var rejection = memory.admitGrowth(CommandGrowth.ofExistingState(command, image));
-            return rejection == null
-                    ? store.submit(role, command)
-                    : CompletableFuture.completedFuture(rejection);
+            return rejection == null ? store.submit(role, command) : reject(command, rejection);
         }
         var config = settings.get();
         var exceeded = reserve(created, config);
         if (exceeded != null) {
-            return CompletableFuture.completedFuture(exceeded.reject(config));
+            return reject(command, exceeded.reject(config));
         }
         int partitions = created.getOrDefault(ResourceLimit.PARTITIONS, 0);
         var footprint = CommandGrowth.ofNewState(command, Math.max(0, partitions), image);
         var rejection = memory.reserve(footprint);
         if (rejection != null) {
             release(created, true);
-            return CompletableFuture.completedFuture(rejection);
+            return reject(command, rejection);
         }
         return store.submit(role, command)
                 .whenComplete((outcome, _) -> {
@@ -92,6 +90,11 @@ public final class LimitedStore implements MetadataStore {
                     release(created, rejected);
                     memory.release(footprint, !rejected);
                 });
+    }
+
+    private static CompletableFuture<Outcome> reject(
+            MetadataCommand command, Outcome.Rejected rejection) {
+        return CompletableFuture.completedFuture(RetriableRejections.of(command, rejection));
     }
 
     @Override

@@ -183,7 +183,8 @@ public final class RequestAdmission {
     /// `addedBytes`, or null. The handlers call it, because the size is known only after a request
     /// is converted.
     public Outcome.@Nullable Rejected admitTopology(long addedBytes) {
-        return groups.admitTopology(addedBytes);
+        var rejection = groups.admitTopology(addedBytes);
+        return rejection == null ? null : RetriableRejections.retriable(rejection);
     }
 
     private static CompletableFuture<Outcome.@Nullable Rejected> resultOf(

@@ -63,12 +63,8 @@ enum ResourceLimit {
     /// @param value the limit in effect
     Outcome.Rejected reject(long value) {
         logRejection(setting.name(), value).log("rejected request: limit reached");
-        var error =
-                this == MEMBERS || this == MEMBER_BYTES
-                        ? Errors.GROUP_MAX_SIZE_REACHED
-                        : Errors.POLICY_VIOLATION;
         return new Outcome.Rejected(
-                error,
+                Errors.POLICY_VIOLATION,
                 "The request would exceed the limit %s=%s.".formatted(setting.name(), value));
     }
 }

@@ -2,8 +2,8 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.config.ConfigAlteration.Operation;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
@@ -13,17 +13,15 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.metadata.machine.MetadataMachine;
 import java.util.ArrayList;
-import java.util.stream.IntStream;
-import io.moldau.metadata.FeatureLevel;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicationDefaultsTest {
@@ -249,7 +247,9 @@ class ReplicationDefaultsTest {
 
     private void alter(ConfigChange change) {
         var all = CommonSettings.ALL_NODES;
-        apply(new AlterConfigs(all, ReplicationDefaults.withMarks(all, List.of(change), image), false));
+        apply(
+                new AlterConfigs(
+                        all, ReplicationDefaults.withMarks(all, List.of(change), image), false));
     }
 
     private void bootstrap(int size, String... settings) {

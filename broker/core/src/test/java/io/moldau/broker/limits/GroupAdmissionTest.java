@@ -88,7 +88,7 @@ class GroupAdmissionTest {
 
         var rejection = admission.check(heartbeat.setRackId("rack")).join();
 
-        assertThat(rejection.error()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(rejection.error()).isEqualTo(Errors.POLICY_VIOLATION);
     }
 
     @Test
@@ -96,7 +96,7 @@ class GroupAdmissionTest {
         var admission = admission("max.group.member.bytes.per.node", 1_000);
         usage = new GroupUsage(1, 900);
 
-        assertThat(join(admission, 101)).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(join(admission, 101)).isEqualTo(Errors.POLICY_VIOLATION);
         assertThat(join(admission, 100)).isEqualTo(Errors.NONE);
     }
 }

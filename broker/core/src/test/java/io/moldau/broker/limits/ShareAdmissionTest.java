@@ -19,9 +19,9 @@ class ShareAdmissionTest {
     @ParameterizedTest
     @CsvSource({
         "0, 10, NONE",
-        "0, 200, GROUP_MAX_SIZE_REACHED",
+        "0, 200, POLICY_VIOLATION",
         "2, 10, NONE",
-        "2, 200, GROUP_MAX_SIZE_REACHED",
+        "2, 200, POLICY_VIOLATION",
         "-1, 200, NONE"
     })
     void subscriptionCountsAsMemberMetadata(int epoch, int nameLength, Errors expected)

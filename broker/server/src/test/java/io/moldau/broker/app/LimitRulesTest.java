@@ -202,12 +202,7 @@ class LimitRulesTest {
                                 LimitRulesTest::commit,
                                 name -> admin.deleteConsumerGroups(List.of(name)).all().get())
                         .withoutMessage();
-        Action initialize =
-                name -> {
-                    try (var producer = nodes.clients().with("transactional.id", name).producer()) {
-                        producer.initTransactions();
-                    }
-                };
+        Action initialize = name -> check(members.initTransactions(name));
         var transactions =
                 new Case(
                                 initialize,
@@ -338,7 +333,8 @@ class LimitRulesTest {
         Action send =
                 name -> {
                     try {
-                        open.computeIfAbsent(name, _ -> nodes.clients().producer())
+                        open.computeIfAbsent(
+                                        name, _ -> nodes.clients().with("retries", 3).producer())
                                 .send(new ProducerRecord<>("t0", 0, "key", name))
                                 .get();
                     } catch (ExecutionException rejected) {

@@ -12,6 +12,10 @@ import java.util.function.ToIntFunction;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
@@ -25,6 +29,7 @@ import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.jspecify.annotations.Nullable;
 
 /// Joins and leaves groups of every type with single requests, on one node.
@@ -53,9 +58,38 @@ final class RawMembers implements AutoCloseable {
                 .atMost(TIMEOUT)
                 .until(
                         () -> client.send(broker, request, Short.MAX_VALUE, type),
-                        response ->
-                                !(Errors.forCode((short) errorCode.applyAsInt(response)).exception()
-                                        instanceof RetriableException));
+                        response -> {
+                            var error = Errors.forCode((short) errorCode.applyAsInt(response));
+                            return !(error.exception() instanceof RetriableException)
+                                    || isAtALimit(response, error);
+                        });
+    }
+
+    /// Only some responses have a message.
+    private static boolean isAtALimit(ApiMessage response, Errors error) {
+        return switch (response) {
+            case JoinGroupResponseData _, SyncGroupResponseData _ ->
+                    error == Errors.COORDINATOR_NOT_AVAILABLE;
+            case InitProducerIdResponseData _ -> error == Errors.COORDINATOR_LOAD_IN_PROGRESS;
+            default -> response.toString().contains("exceed the limit");
+        };
+    }
+
+    ApiError initTransactions(String transactionalId) {
+        send(
+                new FindCoordinatorRequestData()
+                        .setKeyType(CoordinatorType.TRANSACTION.id())
+                        .setCoordinatorKeys(List.of(transactionalId)),
+                FindCoordinatorResponseData.class,
+                response -> response.coordinators().getFirst().errorCode());
+        var response =
+                send(
+                        new InitProducerIdRequestData()
+                                .setTransactionalId(transactionalId)
+                                .setTransactionTimeoutMs(60_000),
+                        InitProducerIdResponseData.class,
+                        InitProducerIdResponseData::errorCode);
+        return new ApiError(Errors.forCode(response.errorCode()));
     }
 
     /// A classic member is static, and so is a consumer group member whose name is its instance id.

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -62,7 +63,12 @@ class StateHeapTest {
     }
 
     private void produce(String topic, int partitions) throws Exception {
+        produce(topic, partitions, Integer.MAX_VALUE);
+    }
+
+    private void produce(String topic, int partitions, int retries) throws Exception {
         var settings = new HashMap<>(client());
+        settings.put("retries", retries);
         settings.put("batch.size", 0); // The client's buffers are in the same heap.
         try (var producer = TestClients.of(settings).producer()) {
             for (int i = 1; i < partitions; i++) {
@@ -85,8 +91,8 @@ class StateHeapTest {
 
         await().atMost(TIMEOUT)
                 .untilAsserted(() ->
-                        assertThat(catchThrowable(() -> produce("replicated", 1)))
-                                .hasCauseInstanceOf(PolicyViolationException.class)
+                        assertThat(catchThrowable(() -> produce("replicated", 1, 1)))
+                                .hasCauseInstanceOf(NotEnoughReplicasException.class)
                                 .hasMessageContaining(
                                         "node 2 has no memory for a new producer id"));
 

@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.testing.TestClients;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -36,13 +38,15 @@ import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Metric;
+import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.GroupMaxSizeReachedException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
@@ -53,6 +57,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kafka's clients against a node with limits of 2.
@@ -68,6 +73,12 @@ class StateLimitsTest {
                     "max.config.resources",
                     "max.producer.ids.per.partition");
     private static final TopicPartition PARTITION = new TopicPartition("t0", 0);
+    private static final ConfigResource ALL_NODES =
+            new ConfigResource(ConfigResource.Type.BROKER, "");
+    private static final String BACKOFF = "retry.backoff.max.ms";
+
+    /// More than a client sends before its first rejected request.
+    private static final int RETRIED_REQUESTS = 25;
 
     @TempDir Path data;
     private final Map<String, String> settings = new HashMap<>();
@@ -216,12 +227,10 @@ class StateLimitsTest {
                 "max.partitions",
                 "max.groups",
                 "max.committed.offsets",
-                "max.transactional.ids",
                 "max.acls",
                 "max.scram.users",
                 "max.quota.entities",
-                "max.config.resources",
-                "max.producer.ids.per.partition"
+                "max.config.resources"
             })
     void theThirdIsRejectedUntilTheLimitIsRaised(String limit) throws Exception {
         start(limit);
@@ -320,18 +329,87 @@ class StateLimitsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"classic", "consumer"})
-    void aMemberBeyondTheLimitIsRejected(String protocol) throws Exception {
-        start("max.group.members.per.node");
+    @CsvSource({
+        "classic, max.group.members.per.node",
+        "consumer, max.group.members.per.node",
+        "classic, max.groups",
+        "consumer, max.groups"
+    })
+    void aMemberBeyondTheLimitJoinsWhenItIsRaised(String protocol, String limit) throws Exception {
+        start(limit);
         try (var first = consumer("group.id", "a", "group.protocol", protocol);
                 var second = consumer("group.id", "b", "group.protocol", protocol);
-                var third = consumer("group.id", "c", "group.protocol", protocol)) {
+                var third = consumer("group.id", "c", "group.protocol", protocol, BACKOFF, "100")) {
             awaitAssignment(first);
             awaitAssignment(second);
+            while (requestsOf(third.metrics()) < RETRIED_REQUESTS) {
+                third.poll(Duration.ofMillis(20));
+            }
+            assertThat(third.assignment()).isEmpty();
 
-            assertThatThrownBy(() -> awaitAssignment(third))
-                    .isInstanceOf(GroupMaxSizeReachedException.class);
+            set(ALL_NODES, limit, "100");
+
+            awaitAssignment(third);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "max.producer.ids.per.partition, client.id",
+        "max.transactional.ids, transactional.id"
+    })
+    void aProducerBeyondTheLimitLosesNothingWhenItIsRaised(String limit, String idSetting)
+            throws Exception {
+        start(limit);
+        create(limit, 0);
+        create(limit, 1);
+        boolean isTransactional = idSetting.equals("transactional.id");
+        try (var producer = producer(idSetting, "third", "batch.size", "1", BACKOFF, "100");
+                var thread = Executors.newSingleThreadExecutor()) {
+            var offsets =
+                    thread.submit(() -> {
+                        if (isTransactional) {
+                            producer.initTransactions();
+                            producer.beginTransaction();
+                        }
+                        var first = producer.send(new ProducerRecord<>("t0", new byte[1]));
+                        var second = producer.send(new ProducerRecord<>("t0", new byte[1]));
+                        return List.of(first.get().offset(), second.get().offset());
+                    });
+            await().atMost(TestNodes.TIMEOUT)
+                    .until(() ->
+                            offsets.isDone() || requestsOf(producer.metrics()) >= RETRIED_REQUESTS);
+            assertThat(offsets).isNotDone();
+
+            set(ALL_NODES, limit, "100");
+
+            assertThat(offsets.get()).isSorted();
+        }
+    }
+
+    @Test
+    void aMemberCommitsBeyondTheLimitWhenItIsRaised() throws Exception {
+        start("max.committed.offsets");
+        commit("a", 1).get();
+        commit("b", 1).get();
+        try (var member = consumer("group.id", "c", "enable.auto.commit", "false")) {
+            awaitAssignment(member);
+            var offsets = Map.of(PARTITION, new OffsetAndMetadata(0));
+            assertThatThrownBy(() -> member.commitSync(offsets, Duration.ofSeconds(2)))
+                    .isInstanceOf(RetriableException.class);
+
+            set(ALL_NODES, "max.committed.offsets", "100");
+
+            member.commitSync(offsets);
+        }
+    }
+
+    private static double requestsOf(Map<MetricName, ? extends Metric> metrics) {
+        return metrics.values().stream()
+                .filter(metric -> metric.metricName().name().equals("request-total"))
+                .filter(metric -> !metric.metricName().tags().containsKey("node-id"))
+                .mapToDouble(metric -> (double) metric.metricValue())
+                .sum();
     }
 
     /// Sends 4 MB of metadata with each join.

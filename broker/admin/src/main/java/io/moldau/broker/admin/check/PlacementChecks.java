@@ -40,8 +40,8 @@ record PlacementChecks(
                             "A new topic gets %s and min.insync.replicas=%s by default."
                                     .formatted(count(defaultFactor, "replica"), defaultMinIsr),
                             defaultFactor < TOLERANT_COUNT
- ? "Restart the brokers without default.replication.factor, or with the value 3. A broker that is being drained does not count for the default."
- : "Run 'moldau configs set brokers min.insync.replicas=2'."));
+                                    ? "Restart the brokers without default.replication.factor, or with the value 3. A broker that is being drained does not count for the default."
+                                    : "Run 'moldau configs set brokers min.insync.replicas=2'."));
         }
         addRisks(findings);
         describe(topic -> rules(topic).minIsr(topic) == 1 && riskOf(topic).isEmpty())

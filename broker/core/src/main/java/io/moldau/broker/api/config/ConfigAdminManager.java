@@ -127,7 +127,8 @@ public final class ConfigAdminManager {
                                             resource,
                                             steps.stream()
                                                     .map(step -> command(resource, step, after))
-                                                    .toList(), metadata.image()),
+                                                    .toList(),
+                                            metadata.image()),
                                     false),
                             dryRun);
         };
@@ -150,11 +151,15 @@ public final class ConfigAdminManager {
                             after,
                             new AlterConfigs(
                                     resource,
-                                    ReplicationDefaults.withMarks(resource, after.entrySet().stream()
-                                            .map(entry ->
-                                                    MetadataCommand.ConfigChange.set(
-                                                            entry.getKey(), entry.getValue()))
-                                            .toList(), metadata.image()),
+                                    ReplicationDefaults.withMarks(
+                                            resource,
+                                            after.entrySet().stream()
+                                                    .map(entry ->
+                                                            MetadataCommand.ConfigChange.set(
+                                                                    entry.getKey(),
+                                                                    entry.getValue()))
+                                                    .toList(),
+                                            metadata.image()),
                                     true),
                             dryRun);
         };
@@ -188,7 +193,8 @@ public final class ConfigAdminManager {
             case TOPIC -> changes.topic(current, steps);
             case BROKER ->
                     resource.isDefault()
-                            ? ReplicationDefaults.checkDeletion(current, changes.allBrokers(current, steps), metadata.image())
+                            ? ReplicationDefaults.checkDeletion(
+                                    current, changes.allBrokers(current, steps), metadata.image())
                             : changes.broker(current, steps);
             case GROUP -> changes.group(current, steps);
             case CLIENT_METRICS -> ConfigChangeValidator.clientMetrics(current, steps);

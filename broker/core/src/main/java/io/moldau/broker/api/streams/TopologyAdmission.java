@@ -6,7 +6,6 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.streams.Topology;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Checks topologies and their descriptions against the limit on their total size. Only growth
@@ -33,13 +32,6 @@ record TopologyAdmission(MetadataStore store, LongFunction<Outcome.@Nullable Rej
     }
 
     private Optional<Outcome.Rejected> rejection(long addedBytes) {
-        return Optional.ofNullable(limit.apply(addedBytes))
-                .map(rejected ->
-                        rejected.error() == Errors.GROUP_MAX_SIZE_REACHED
-                                ? new Outcome.Rejected(
-                                        rejected.error(),
-                                        rejected.message()
-                                                + " It applies to the topologies of all streams groups. Delete unused groups or raise the limit.")
-                                : rejected);
+        return Optional.ofNullable(limit.apply(addedBytes));
     }
 }

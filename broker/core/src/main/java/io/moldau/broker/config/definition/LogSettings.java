@@ -235,7 +235,7 @@ public final class LogSettings {
                     1,
                     "The replication factor of a new topic that is auto-created or whose"
                             + " request specifies none. If no node sets it, it is the number of"
- + " brokers, at most 3.");
+                            + " brokers, at most 3.");
     public static final Setting MIN_INSYNC_REPLICAS =
             ofInt(
                             "min.insync.replicas",

@@ -246,7 +246,7 @@ final class ShareGroup {
         }
         return SharePartitionLimit.isExceeded(groupId, topics, image, settings)
                 ? ShareHeartbeatResult.rejected(
-                        Errors.POLICY_VIOLATION, SharePartitionLimit.message(settings))
+                        Errors.COORDINATOR_LOAD_IN_PROGRESS, SharePartitionLimit.message(settings))
                 : null;
     }
 

@@ -2,11 +2,17 @@ package io.moldau.broker.group.share;
 
 import io.moldau.metadata.ClusterImage;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Enforces `max.share.partitions` before a group gets new share partitions. Partitions that are
 /// added to its topics are admitted up to twice the limit, so that a running group continues in a
 /// cluster that has reached the limit.
 final class SharePartitionLimit {
+    private static final String SETTING = "max.share.partitions";
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(SharePartitionLimit.class);
+
     private SharePartitionLimit() {}
 
     static boolean isExceeded(
@@ -23,11 +29,19 @@ final class SharePartitionLimit {
             }
         }
         long limit = hasNewTopic ? settings.maxPartitions() : 2L * settings.maxPartitions();
-        return added > 0 && image.shareGroups().partitionCount() + added > limit;
+        if (added <= 0 || image.shareGroups().partitionCount() + added <= limit) {
+            return false;
+        }
+        // A member retries without reporting the cause.
+        LOGGER.atWarn()
+                .addKeyValue("setting", SETTING)
+                .addKeyValue("limit", settings.maxPartitions())
+                .log("rejected request: limit reached");
+        return true;
     }
 
     static String message(ShareGroupSettings settings) {
-        return "The request would exceed the limit max.share.partitions=%s."
-                .formatted(settings.maxPartitions());
+        return "The request would exceed the limit %s=%s."
+                .formatted(SETTING, settings.maxPartitions());
     }
 }

@@ -123,7 +123,10 @@ public final class StreamsTestMember implements AutoCloseable {
                         .pollInSameThread()
                         .until(
                                 () -> (StreamsGroupHeartbeatResponseData) send(request, 1),
-                                each -> !retriable.contains(each.errorCode()));
+                                each ->
+                                        !retriable.contains(each.errorCode())
+                                                || String.valueOf(each.errorMessage())
+                                                        .contains("exceed the limit"));
         if (response.errorCode() == 0) {
             epoch = response.memberEpoch();
             active = response.activeTasks() == null ? active : owned(response.activeTasks());

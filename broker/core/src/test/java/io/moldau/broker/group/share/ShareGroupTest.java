@@ -118,8 +118,8 @@ class ShareGroupTest {
         int epoch = join("a", "jobs", "later").memberEpoch();
         createTopic("later", MAX_PARTITIONS);
 
-        assertThat(send("a", epoch, null).error()).isEqualTo(Errors.POLICY_VIOLATION);
-        assertThat(join("b", "jobs").error()).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(send("a", epoch, null).error()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        assertThat(join("b", "jobs").error()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(send("a", epoch, List.of("jobs")).error()).isEqualTo(Errors.NONE);
         assertThat(sharePartitions()).isEqualTo(2);
     }
@@ -134,7 +134,7 @@ class ShareGroupTest {
         var rejected = send("a", admitted.memberEpoch(), null);
 
         assertThat(admitted.assignment()).hasSize(2 * MAX_PARTITIONS);
-        assertThat(rejected.error()).isEqualTo(Errors.POLICY_VIOLATION);
+        assertThat(rejected.error()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
         assertThat(sharePartitions()).isEqualTo(2 * MAX_PARTITIONS);
     }
 

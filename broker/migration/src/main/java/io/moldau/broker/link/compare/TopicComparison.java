@@ -154,7 +154,13 @@ final class TopicComparison {
             BiConsumer<String, String> note) {
         var overrides = image.configs(TopicConfigs.resourceOf(topic.getName()));
         var copy = image.topic(topic.getName());
-        var effective = copy == null ? overrides : ReplicationDefaults.withMinIsr(copy.partitions().getFirst().originalReplicaCount(), overrides, image);
+        var effective =
+                copy == null
+                        ? overrides
+                        : ReplicationDefaults.withMinIsr(
+                                copy.partitions().getFirst().originalReplicaCount(),
+                                overrides,
+                                image);
         var local = scope.link().settings().get();
         TopicConfigs.valuesOf(config)
                 .forEach((name, there) -> {

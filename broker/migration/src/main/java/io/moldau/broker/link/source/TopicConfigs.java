@@ -73,7 +73,8 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
         return TieredTopicRules.conflict(local, after);
     }
 
-    /// @param inherited the values that a topic with as many replicas has here, unless it overrides them
+    /// @param inherited the values that a topic with as many replicas has here, unless it overrides
+    ///   them
     public static TopicConfigs of(
             Config source, BrokerConfig local, Map<String, String> inherited) {
         var validator = new ConfigChangeValidator(local);

@@ -93,7 +93,9 @@ final class TopicSync {
                     var inherited = ReplicationDefaults.withMinIsr(factor, Map.of(), link.image());
                     var copied = TopicConfigs.of(config, link.settings().get(), inherited);
                     unsupported.addAll(copied.unsupported());
-                    var overrides = ReplicationDefaults.topicOverrides(factor, copied.overrides(), link.image());
+                    var overrides =
+                            ReplicationDefaults.topicOverrides(
+                                    factor, copied.overrides(), link.image());
                     sync(linked, description, factor, overrides);
                 }
             } catch (LinkException e) {

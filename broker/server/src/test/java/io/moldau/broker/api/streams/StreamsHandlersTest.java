@@ -231,7 +231,7 @@ class StreamsHandlersTest {
 
             var rejected = excess.heartbeat(largeJoin(excess, 300_000));
 
-            assertThat(rejected.errorCode()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED.code());
+            assertThat(rejected.errorCode()).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS.code());
             assertThat(rejected.errorMessage())
                     .contains("max.group.member.bytes.per.node=1000000", "Delete unused groups");
             assertThat(stored.heartbeat(largeJoin(stored, 750_000)).errorCode())
