@@ -147,6 +147,13 @@ public enum FeatureLevel {
     /// The impairment of a directory whose syncs are slow.
     SLOW_DISKS(20),
 
+    /// A cluster with records of another one takes a range of schema IDs, and the IDs of deleted
+    /// schemas are remembered.
+    SCHEMA_ID_RANGES(20),
+
+    /// A link records which nodes may still write ACLs or offsets to its source.
+    PENDING_SOURCE_WRITES(20),
+
     /// [TransactionOutcomes], and the spans in the confirmation of markers.
     TRANSACTION_OUTCOMES(20),
 

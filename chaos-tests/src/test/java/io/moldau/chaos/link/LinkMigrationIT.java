@@ -207,7 +207,13 @@ class LinkMigrationIT {
         streams.waitFor();
         producer.close();
         long stoppedNanos = producer.lastAckNanos();
-        System.out.print(moldau.run(command));
+        var output = moldau.attempt(command);
+        // In a few runs, the controller is killed just while it is writing offsets back.
+        if (output.text().contains("has failed during a write to the source")) {
+            output = moldau.attempt(command + " --accept offsets");
+        }
+        System.out.print(output.text());
+        assertThat(output.status()).as("%s: %s", command, output.text()).isZero();
         producer.start(to);
         eventually().until(() -> producer.firstAckNanos() != 0);
         var pause = Duration.ofNanos(producer.firstAckNanos() - stoppedNanos);

@@ -34,7 +34,6 @@ import io.moldau.proto.metadata.OffsetHistory;
 import io.moldau.proto.metadata.SnapshotEnd;
 import io.moldau.proto.metadata.SnapshotHeader;
 import io.moldau.proto.metadata.SnapshotRecord;
-import io.moldau.proto.registry.RegistryState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -211,11 +210,8 @@ public final class SnapshotCodec {
     }
 
     private void writeSchemas(SchemasImage registry) throws IOException {
-        if (registry.revision() > 0 || registry.nextId() > 1) {
-            var state =
-                    RegistryState.newBuilder()
-                            .setNextId(registry.nextId())
-                            .setRevision(registry.revision());
+        var state = registry.state();
+        if (!state.equals(SchemasImage.EMPTY.state())) {
             write(SnapshotRecord.newBuilder().setRegistryState(state));
         }
         for (var schema :

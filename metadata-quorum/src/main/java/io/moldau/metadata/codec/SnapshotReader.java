@@ -132,10 +132,7 @@ final class SnapshotReader {
             case BACKUP_STATE ->
                     edit.backups(edit.backups().with(record.getBackupState().toBuilder()));
             case BACKUP -> edit.backups(edit.backups().with(record.getBackup()));
-            case REGISTRY_STATE -> {
-                var state = record.getRegistryState();
-                edit.schemas(edit.schemas().withCounters(state.getNextId(), state.getRevision()));
-            }
+            case REGISTRY_STATE -> edit.schemas(edit.schemas().with(record.getRegistryState()));
             case SCHEMA -> edit.schemas(edit.schemas().with(StoredSchema.of(record.getSchema())));
             case SUBJECT -> edit.schemas(edit.schemas().with(SubjectImage.of(record.getSubject())));
             case REBALANCES -> {

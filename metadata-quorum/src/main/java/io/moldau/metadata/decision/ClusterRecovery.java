@@ -23,8 +23,8 @@ import org.apache.kafka.common.Uuid;
 /// Derives the metadata of a new quorum from one node's copy, after the quorum was lost.
 ///
 /// This is not a command: the result is the new quorum's first snapshot, in the format of the
-/// cluster's feature level. The lost quorum may have committed more than the copy holds, so epochs,
-/// producer IDs and schema IDs are raised above any that it can have assigned.
+/// cluster's feature level. The lost quorum may have committed more than the copy holds, so epochs
+/// and producer IDs are raised above any that it can have assigned, and schema IDs leave its range.
 public final class ClusterRecovery {
     /// Added to leader epochs, partition epochs and the node epoch.
     public static final int EPOCH_INCREMENT = ForeignEpochs.RANGE;
@@ -83,7 +83,12 @@ public final class ClusterRecovery {
         }
         if (image.supports(FeatureLevel.SCHEMA_REGISTRY)) {
             var schemas = image.schemas();
-            edit.schemas(schemas.withCounters(schemas.nextId() + SchemasImage.ID_INCREMENT, 0));
+            edit.schemas(
+                    image.supports(FeatureLevel.SCHEMA_ID_RANGES)
+                            ? schemas.with(
+                                    schemas.ranges().moved(SchemaIdDecisions.seedOf(directoryId)))
+                            : schemas.withCounters(
+                                    schemas.nextId() + SchemasImage.ID_INCREMENT, 0));
         }
         image.topics().stream()
                 .sorted(Comparator.comparing(TopicImage::name))

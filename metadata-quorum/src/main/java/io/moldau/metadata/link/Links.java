@@ -1,10 +1,12 @@
 package io.moldau.metadata.link;
 
+import io.moldau.proto.link.Cutover;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.LinksSnapshot;
 import io.moldau.proto.link.Progress;
+import io.moldau.proto.link.Subject;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -81,6 +83,17 @@ public record Links(
                 && (cutover.getToSource() ? isReversed(topic) : isCopy(topic))
                 && (cutover.getTopicsCount() == 0
                         || Collections.binarySearch(cutover.getTopicsList(), topic.getName()) >= 0);
+    }
+
+    /// Returns the nodes whose late request could remove a cutover's fence, or reset the offsets of
+    /// a group that has returned.
+    public static List<Integer> writersAwaitedBy(Cutover cutover, Link link) {
+        var pending = link.getPendingWrites();
+        boolean waits =
+                cutover.getToSource()
+                        ? !cutover.getAcceptedList().contains(Subject.OFFSETS)
+                        : cutover.getFenceSource() && pending.getFencesCount() > 0;
+        return waits ? pending.getNodeIdsList() : List.of();
     }
 
     public static Progress progressOf(LinkedTopic topic, int partition) {

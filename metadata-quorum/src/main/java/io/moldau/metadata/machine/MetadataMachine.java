@@ -49,6 +49,7 @@ import io.moldau.metadata.decision.ImportDecisions;
 import io.moldau.metadata.decision.LeaderDecisions;
 import io.moldau.metadata.decision.NodeDecisions;
 import io.moldau.metadata.decision.ReassignmentDecisions;
+import io.moldau.metadata.decision.SchemaIdDecisions;
 import io.moldau.metadata.decision.SecurityDecisions;
 import io.moldau.metadata.decision.StoreDecisions;
 import io.moldau.metadata.decision.TieredTopicTracker;
@@ -80,7 +81,7 @@ public final class MetadataMachine {
             return new Decision(image, rejection);
         }
         var decision = TieredTopicTracker.update(command, image, dispatch(command, image));
-        return FirstBrokerTracker.update(image, decision);
+        return FirstBrokerTracker.update(image, SchemaIdDecisions.update(decision));
     }
 
     private static Decision dispatch(MetadataCommand command, ClusterImage image) {

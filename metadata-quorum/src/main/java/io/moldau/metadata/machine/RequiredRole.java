@@ -121,7 +121,8 @@ public enum RequiredRole {
 
     private static RequiredRole of(LinkChange.KindCase kind) {
         return switch (kind) {
-            case REPORT, END_CUTOVER, SET_FENCED, CREATE_TOPIC -> LINK_CONTROLLER;
+            case REPORT, END_CUTOVER, SET_FENCED, CREATE_TOPIC, BEGIN_WRITE, FENCES_CHECKED_MS ->
+                    LINK_CONTROLLER;
             case FAIL_TOPIC -> LINK_CONTROLLER_OR_LEADER;
             case REPORT_UNWRITTEN -> PARTITION_LEADER;
             case RAISE_LEADER_EPOCH, REPORT_PROGRESS -> OWN_EPOCH;
@@ -133,6 +134,7 @@ public enum RequiredRole {
                     FORCE_PROMOTION,
                     REVERSE,
                     SAVE_COMPARISON,
+                    END_WRITE,
                     KIND_NOT_SET ->
                     NONE;
         };

@@ -3,6 +3,7 @@ package io.moldau.metadata.schema;
 import io.moldau.metadata.collection.HashTrie;
 import io.moldau.proto.registry.Compatibility;
 import io.moldau.proto.registry.Mode;
+import io.moldau.proto.registry.RegistryState;
 import io.moldau.proto.registry.Settings;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePSet;
 
 /// The state of the schema registry. A schema exists as long as a version has it.
 ///
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record SchemasImage(
         long nextId,
+        IdRanges ranges,
+        DeletedIds deleted,
         long revision,
         int entries,
         HashTrie<Integer, StoredSchema> schemas,
@@ -33,6 +37,8 @@ public record SchemasImage(
     public static final SchemasImage EMPTY =
             new SchemasImage(
                     1,
+                    IdRanges.NONE,
+                    DeletedIds.NONE,
                     0,
                     0,
                     HashTrie.empty(),
@@ -46,7 +52,7 @@ public record SchemasImage(
     public static final String GLOBAL = "";
 
     /// The IDs that a restored or recovered cluster skips, because the old one may have assigned
-    /// them.
+    /// them. Since feature level 20, it takes one of the [IdRanges] too.
     public static final int ID_INCREMENT = 1_000_000;
 
     /// Returns an empty subject if there is none.
@@ -98,10 +104,58 @@ public record SchemasImage(
                 .build();
     }
 
+    /// Returns the ID that a new schema gets.
+    public long newId() {
+        return ranges.hasOwn() ? ranges.next() : nextId;
+    }
+
+    /// Returns everything but the schemas and the subjects.
+    public RegistryState state() {
+        var state =
+                RegistryState.newBuilder()
+                        .setNextId(nextId)
+                        .setRevision(revision)
+                        .setNextOwnId(ranges.next())
+                        .addAllTakenRanges(ranges.taken());
+        return (deleted.equals(DeletedIds.NONE) ? state : state.setDeleted(deleted.toProto()))
+                .build();
+    }
+
+    public SchemasImage with(RegistryState state) {
+        return withCounters(state.getNextId(), state.getRevision())
+                .with(new IdRanges(state.getNextOwnId(), TreePSet.from(state.getTakenRangesList())))
+                .with(DeletedIds.NONE.plus(state.getDeleted()));
+    }
+
+    public SchemasImage with(IdRanges newRanges) {
+        return with(newRanges, deleted);
+    }
+
+    public SchemasImage with(DeletedIds newDeleted) {
+        return with(ranges, newDeleted);
+    }
+
+    private SchemasImage with(IdRanges newRanges, DeletedIds newDeleted) {
+        return new SchemasImage(
+                nextId,
+                newRanges,
+                newDeleted,
+                revision,
+                entries,
+                schemas,
+                subjects,
+                uses,
+                referrers,
+                idsByGuid,
+                idsByNormalizedDigest);
+    }
+
     /// Neither counter decreases.
     public SchemasImage withCounters(long id, long changes) {
         return new SchemasImage(
                 Math.max(nextId, id),
+                ranges,
+                deleted,
                 Math.max(revision, changes),
                 entries,
                 schemas,
@@ -124,6 +178,8 @@ public record SchemasImage(
         }
         return new SchemasImage(
                 Math.max(nextId, id + 1L),
+                ranges,
+                deleted,
                 revision,
                 entries,
                 schemas.plus(id, schema),
@@ -168,6 +224,8 @@ public record SchemasImage(
         var changed =
                 new SchemasImage(
                         nextId,
+                        ranges,
+                        deleted,
                         revision,
                         entries - entriesOf(before) + entriesOf(after),
                         schemas,
@@ -199,6 +257,8 @@ public record SchemasImage(
         }
         return new SchemasImage(
                 nextId,
+                ranges,
+                deleted,
                 revision,
                 entries,
                 schemas.minus(id),

@@ -65,12 +65,12 @@ public record StoredSchema(
                 : digest.equals(other.digest);
     }
 
-    private static UUID uuid(ByteString bytes) {
+    static UUID uuid(ByteString bytes) {
         var buffer = bytes.asReadOnlyByteBuffer();
         return bytes.size() == 16 ? new UUID(buffer.getLong(), buffer.getLong()) : new UUID(0, 0);
     }
 
-    private static ByteString bytes(UUID uuid) {
+    static ByteString bytes(UUID uuid) {
         return ByteString.copyFrom(
                 ByteBuffer.allocate(16)
                         .putLong(uuid.getMostSignificantBits())

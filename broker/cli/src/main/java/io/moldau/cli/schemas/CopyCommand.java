@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ abstract class CopyCommand extends RegistryCommand {
         return excluded != null && excluded.matcher(subject).matches();
     }
 
-    final int copy(RegistryContent source, RegistryTransport target) {
+    final int copy(RegistryContent source, RegistryTransport target, Consumer<RegistryCopy> write) {
         source.removeSubjects(this::isExcluded);
         if (source.versions().isEmpty()) {
             throw CliException.failure(
@@ -64,7 +65,7 @@ abstract class CopyCommand extends RegistryCommand {
         boolean copies = copy.problems().isEmpty() && !isDryRun;
         copy.dropUnsupportedSettings();
         if (copies) {
-            copy.copy();
+            write.accept(copy);
             copy.verify();
         }
         var problems = copy.problems();
@@ -134,16 +135,23 @@ abstract class CopyCommand extends RegistryCommand {
                         "a topic of this cluster such as _schemas, after an import or through a link")
         private @Nullable String topic;
 
+        @Option(
+                names = "--reuse-deleted-ids",
+                description =
+                        "also import the ids of other schemas that were permanently deleted here; records with those ids are then misread")
+        private boolean reusesDeletedIds;
+
         @Override
         int run(ListenerRegistry registry) {
+            Consumer<RegistryCopy> write = copy -> copy.copy(null, reusesDeletedIds);
             if (topic != null && url == null) {
-                return copy(SchemasTopic.read(settings(), topic), registry);
+                return copy(SchemasTopic.read(settings(), topic), registry, write);
             }
             if (topic != null || url == null) {
                 throw CliException.usage("Set either --from or --from-topic.");
             }
             try (var source = other(url)) {
-                return copy(read(source), registry);
+                return copy(read(source), registry, write);
             }
         }
     }
@@ -164,7 +172,10 @@ abstract class CopyCommand extends RegistryCommand {
         @Override
         int run(ListenerRegistry registry) {
             try (var target = other(url)) {
-                return copy(read(registry), target);
+                return copy(
+                        read(registry),
+                        target,
+                        copy -> copy.copy(new RegistryClient(registry), false));
             }
         }
     }

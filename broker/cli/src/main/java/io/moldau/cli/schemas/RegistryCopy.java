@@ -144,8 +144,10 @@ final class RegistryCopy {
                 });
     }
 
-    void copy() {
-        reserveIds();
+    /// @param origin the cluster's registry, if that is the source
+    /// @param reusesDeletedIds whether a schema may get the id of one that the target has deleted
+    void copy(@Nullable RegistryClient origin, boolean reusesDeletedIds) {
+        reserveIds(origin);
         var missing = missing();
         var importing = new TreeSet<String>();
         int done = 0;
@@ -170,7 +172,10 @@ final class RegistryCopy {
                         entry.name(),
                         target.request(
                                 "POST",
-                                "subjects/%s/versions".formatted(RegistryClient.segment(subject)),
+                                "subjects/%s/versions%s"
+                                        .formatted(
+                                                RegistryClient.segment(subject),
+                                                reusesDeletedIds ? "?force=true" : ""),
                                 body));
             }
             copyDeletions();
@@ -181,23 +186,31 @@ final class RegistryCopy {
         }
     }
 
-    /// Records may name the IDs of subjects that are excluded or were deleted.
-    private void reserveIds() {
+    /// Records may name the IDs of subjects that are excluded or were deleted. A target that cannot
+    /// reserve them continues after its highest ID, so the source must continue elsewhere.
+    private void reserveIds(@Nullable RegistryClient origin) {
         int maxId = source.maxId().get();
-        var body = Map.of("maxId", maxId);
         if (isToMoldau) {
-            var _ = target.send("PUT", "schemas/max-id", body);
-        } else if (source.versions().values().stream().allMatch(each -> each.id() < maxId)
-                && !accepts("schemas/max-id", body)) {
-            notices.add(
-                    "The source has assigned ids up to %s, and the target cannot reserve them. It may assign those that were not copied again."
-                            .formatted(maxId));
+            var _ = target.send("PUT", "schemas/max-id", Map.of("maxId", maxId));
+        } else if (!reserves(target, maxId)) {
+            int lastId = source.versions().values().stream().mapToInt(Entry::id).max().orElse(0);
+            if (lastId < maxId) {
+                notices.add(
+                        "The source has assigned ids up to %s, and the target cannot reserve them. It may assign those that were not copied again."
+                                .formatted(maxId));
+            }
+            if (origin != null && !reserves(origin, lastId)) {
+                report(
+                        "New schemas",
+                        "Both registries may give them the same ids. Repeat the command as a user with Alter on the cluster.");
+            }
         }
     }
 
-    private boolean accepts(String path, Map<String, ?> body) {
+    private static boolean reserves(RegistryClient registry, int maxId) {
         try {
-            return target.request("PUT", path, body).errorCode() == 0;
+            return registry.request("PUT", "schemas/max-id", Map.of("maxId", maxId)).errorCode()
+                    == 0;
         } catch (SchemaLookupException _) {
             return false;
         }

@@ -5,13 +5,16 @@ import static io.moldau.broker.text.NameLists.summary;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.source.SourceAccess;
+import io.moldau.broker.link.source.SourceSchemaIds;
 import io.moldau.broker.link.sync.AccessSync;
 import io.moldau.broker.link.sync.CatchUp;
 import io.moldau.broker.link.sync.SourceCheck;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.schema.IdRanges;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.CreateRequest;
@@ -33,6 +36,8 @@ import org.apache.kafka.common.Uuid;
 record LinkOperations(LinkContext link) {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,64}");
     private static final int SETTINGS_BYTES_MAX = 1024 * 1024;
+    private static final long FENCE_WAIT_MS = 5_000;
+    private static final long FENCE_POLL_MS = 50;
 
     LinkResponse.Builder describe(DescribeRequest request) throws LinkException {
         if (!link.name().isEmpty()) {
@@ -43,6 +48,7 @@ record LinkOperations(LinkContext link) {
             response.setWaitingFor(CatchUp.await(link));
         }
         var image = link.image();
+        response.addAllSchemaIdRanges(image.schemas().ranges().inUse());
         for (var each : new TreeMap<>(image.links().links()).values()) {
             if (link.name().isEmpty() || link.name().equals(each.getName())) {
                 var shown = each.toBuilder().clearCopies();
@@ -79,18 +85,25 @@ record LinkOperations(LinkContext link) {
         var response = LinkResponse.newBuilder();
         var settings = withoutUnsupported(request.getSettings(), response);
         CutoverOperations.compile(settings.getTopics());
-        var checked = SourceCheck.run(link, new SourceConfig(link.name(), settings));
+        var source = new SourceConfig(link.name(), settings);
+        var checked = SourceCheck.run(link, source);
         var create =
                 LinkChange.newBuilder()
                         .setCreate(
                                 CreateLink.newBuilder()
                                         .setSettings(settings)
                                         .setSourceClusterId(checked.clusterId())
+                                        .addAllSchemaIdRanges(SourceSchemaIds.rangesOf(source))
                                         .setSeed(ThreadLocalRandom.current().nextInt()));
         if (request.getDryRun()) {
             link.validate(create);
         } else {
             link.apply(create);
+        }
+        if (link.image().schemas().schemas().keySet().stream()
+                .anyMatch(id -> id < IdRanges.FIRST_ID)) {
+            response.addNotices(
+                    "This cluster's schema registry has ids that the source's may have for other schemas. Before consumers of the copies use it, compare both with 'moldau schemas import --dry-run'.");
         }
         return response.addAllNotices(checked.notices()).putAllSelected(checked.partitionCounts());
     }
@@ -160,7 +173,24 @@ record LinkOperations(LinkContext link) {
         }
     }
 
+    /// Without the link, nobody would repair a fence that a late request has changed.
+    private void awaitFenceWrites() throws LinkException {
+        var timer = new Signal();
+        for (long endMs = link.nowMs() + FENCE_WAIT_MS; ; timer.await(FENCE_POLL_MS)) {
+            var pending = link.requireLink().getPendingWrites();
+            if (pending.getFencesCount() == 0 || pending.getNodeIdsCount() == 0) {
+                return;
+            }
+            if (link.nowMs() - endMs >= 0) {
+                throw new LinkException(
+                        "Node %s may still change the ACLs of --fence-source in the source. Repeat the command when that node is running, or has been removed from the cluster."
+                                .formatted(pending.getNodeIds(0)));
+            }
+        }
+    }
+
     LinkResponse.Builder delete(DeleteRequest request) throws LinkException {
+        awaitFenceWrites();
         var current = link.requireLink();
         var response = LinkResponse.newBuilder();
         var fenced = link.topicNames(LinkedTopic::getFenced);

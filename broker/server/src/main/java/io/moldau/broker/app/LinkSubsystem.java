@@ -31,6 +31,7 @@ final class LinkSubsystem implements Subsystem {
                         name ->
                                 new LinkContext(
                                         name,
+                                        node.nodeId(),
                                         quorum,
                                         metadata::submit,
                                         settings::current,
@@ -63,6 +64,7 @@ final class LinkSubsystem implements Subsystem {
         var actor = Actor.of(client);
         return new LinkContext(
                 name,
+                node.nodeId(),
                 node.quorum(),
                 (_, command) ->
                         request.hasDelete()

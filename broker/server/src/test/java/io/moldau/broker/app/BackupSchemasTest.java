@@ -9,7 +9,7 @@ import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.restore.RestoreChoices;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.Clock;
-import io.moldau.metadata.schema.SchemasImage;
+import io.moldau.metadata.schema.IdRanges;
 import io.moldau.proto.backup.BackupListing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +29,7 @@ class BackupSchemasTest {
 
     @TempDir Path directory;
     private final InProcessNodes nodes = new InProcessNodes();
+    private String backedUp;
 
     private static final class NoProgress implements RestoreProgress {
         @Override
@@ -77,6 +78,7 @@ class BackupSchemasTest {
         var values = Files.writeString(directory.resolve("values"), "[{\"count\":7}]");
         run(nodes.node(1), "produce orders --value-format avro -i " + values).assertSuccess();
         run(nodes.node(1), "backup create").assertSuccess();
+        backedUp = registry.send("GET /schemas");
     }
 
     private String restoreTopic() {
@@ -84,8 +86,8 @@ class BackupSchemasTest {
                 .formatted(store(), nodes.node(1).clusterId());
     }
 
-    @Test
-    void aRestoredClusterHasAllSchemasAndSkipsTheIdsThatFollowed() {
+    /// Returns the ID of the restored cluster's first new schema.
+    private int restoreCluster(int number) {
         var restore =
                 new RestoreOptions(
                         store(),
@@ -94,23 +96,29 @@ class BackupSchemasTest {
                         Map.of(),
                         1,
                         RestoreChoices.NONE);
-        var all = RegistryTestClient.of(nodes.node(1)).send("GET /schemas");
 
         try (var node =
                 InProcessNodes.startNode(
-                        settings(2),
+                        settings(number),
                         List.of(),
                         Clock.system(),
                         StartOptions.of(() -> {}, restore))) {
             node.restore(null, new NoProgress());
 
             var registry = RegistryTestClient.of(node);
-            assertThat(registry.send("GET /schemas")).isEqualTo(all);
+            assertThat(registry.send("GET /schemas")).isEqualTo(backedUp);
             assertThat(registry.send("GET /config")).contains("FULL");
             assertThat(run(node, "consume orders -e --value-format auto").assertSuccess())
                     .contains("[{\"count\":7}]");
-            assertThat(registry.add("new", "'int'", "")).isEqualTo(4 + SchemasImage.ID_INCREMENT);
+            return registry.add("new", "'int'", "");
         }
+    }
+
+    @Test
+    void eachRestoredClusterHasAllSchemasAndItsOwnNewIds() {
+        int original = RegistryTestClient.of(nodes.node(1)).add("later", "'long'", "");
+
+        assertThat(List.of(original, restoreCluster(2), restoreCluster(3))).doesNotHaveDuplicates();
     }
 
     @Test
@@ -124,7 +132,7 @@ class BackupSchemasTest {
         assertThat(run(nodes.node(2), "consume copy -e --value-format auto").assertSuccess())
                 .contains("[{\"count\":7}]");
         assertThat(registry.send("GET /subjects")).isEqualTo("['copy-value','own','shop.Order']");
-        assertThat(registry.add("new", "'long'", "")).isEqualTo(4);
+        assertThat(registry.add("new", "'long'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }
 
     @Test
@@ -140,5 +148,6 @@ class BackupSchemasTest {
         assertThat(nodes.node(2).image().topic("copy")).isNull();
         run(nodes.node(2), restoreTopic() + " --skip-schemas").assertSuccess();
         assertThat(registry.send("GET /subjects")).isEqualTo("['own']");
+        assertThat(registry.add("new", "'float'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }
 }

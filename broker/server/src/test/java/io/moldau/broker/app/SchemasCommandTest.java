@@ -5,6 +5,7 @@ import static io.moldau.broker.app.RegistryTestClient.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.CommandResult;
+import io.moldau.metadata.schema.IdRanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,7 +165,7 @@ class SchemasCommandTest {
                     .as(line)
                     .hasSize(1);
         }
-        assertThat(middle.add("new", "'int'", "")).isEqualTo(6);
+        assertThat(middle.add("new", "'int'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }
 
     @Test
@@ -188,7 +189,8 @@ class SchemasCommandTest {
 
         assertThat(run("schemas export --to " + url(2)).assertSuccess())
                 .contains("keeps 1 version", "b version 1", "a keeps a configuration");
-        assertThat(target.add("next", "'double'", "")).isEqualTo(4);
+        assertThat(target.send("GET /schemas/ids/1?fetchMaxId=true")).contains("'maxId':3");
+        assertThat(target.add("next", "'double'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }
 
     @Test
@@ -209,7 +211,9 @@ class SchemasCommandTest {
         assertThat(target.send("GET /subjects")).isEqualTo("['b','own']");
         source.add("c", "'float'", "");
         run("schemas import --exclude a|c --from " + url(2)).assertSuccess();
-        assertThat(target.add("next", "'double'", "")).as("above the excluded id").isEqualTo(4);
+        assertThat(target.send("GET /schemas/ids/1?fetchMaxId=true"))
+                .as("the excluded id")
+                .contains("'maxId':3");
     }
 
     @Test

@@ -21,11 +21,18 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /// barrier or command.
 public final class PausingStore implements MetadataStore {
     private final MetadataStore quorum;
+    private final int nodeId;
     private ClusterImage outdated;
     private ThrowingCallable nextPause;
+    private boolean isStopped;
 
     public PausingStore(MetadataStore quorum) {
+        this(quorum, 1);
+    }
+
+    public PausingStore(MetadataStore quorum, int nodeId) {
         this.quorum = quorum;
+        this.nodeId = nodeId;
     }
 
     /// Pauses the node now, for as long as the work of the other nodes takes.
@@ -37,6 +44,17 @@ public final class PausingStore implements MetadataStore {
     /// Pauses the node when its next barrier or command has just succeeded.
     public void pauseAfterNextCheck(ThrowingCallable others) {
         nextPause = others;
+    }
+
+    /// Ends the node's work at its next barrier or command.
+    public void stop() {
+        isStopped = true;
+    }
+
+    private void checkRunning() {
+        if (isStopped) {
+            throw new IllegalStateException("the node has stopped");
+        }
     }
 
     private <T> T afterCheck(T result) {
@@ -53,6 +71,7 @@ public final class PausingStore implements MetadataStore {
     public LinkContext link() {
         return new LinkContext(
                 "old",
+                nodeId,
                 this,
                 this::submit,
                 () -> BrokerConfig.load(SettingSources.of(Map.of())),
@@ -71,11 +90,13 @@ public final class PausingStore implements MetadataStore {
 
     @Override
     public CompletableFuture<?> barrier() {
+        checkRunning();
         return afterCheck(quorum.barrier());
     }
 
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
+        checkRunning();
         return afterCheck(quorum.submit(role, command));
     }
 }

@@ -14,6 +14,7 @@ import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.ImportDecisions;
+import io.moldau.metadata.decision.SchemaIdDecisions;
 import io.moldau.metadata.decision.TopicDecisions;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.placement.LeaderChoice;
@@ -223,7 +224,17 @@ public final class RestoreDecisions {
             edit.links(Links.of(command.getLinks()));
         }
         createTopics(restore, image, edit);
-        return Decision.done(withoutImpairedInIsr(restore, edit.build()));
+        var published = withoutImpairedInIsr(restore, edit.build());
+        return Decision.done(
+                isOwn(restore, image)
+                        ? published
+                        : SchemaIdDecisions.separate(published, List.of()));
+    }
+
+    /// Returns true if the backup is from this cluster, and not from an earlier one with its ID.
+    public static boolean isOwn(Restore restore, ClusterImage image) {
+        return restore.getSource().getClusterId().equals(image.clusterId())
+                && !image.backups().isUnlisted(restore.getSource());
     }
 
     private static ClusterImage withoutImpairedInIsr(Restore restore, ClusterImage image) {

@@ -8,6 +8,7 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.FeatureDecisions;
+import io.moldau.metadata.decision.SchemaIdDecisions;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.CreateLink;
@@ -73,6 +74,14 @@ public final class LinkDecisions {
                     put(link.toBuilder().setComparison(change.getSaveComparison()), image);
             case REPORT_UNWRITTEN ->
                     LinkedTopicDecisions.reportUnwritten(change.getReportUnwritten(), image);
+            case BEGIN_WRITE ->
+                    put(PendingWriteDecisions.begin(link, change.getBeginWrite()), image);
+            case END_WRITE -> put(PendingWriteDecisions.end(link, change.getEndWrite()), image);
+            case FENCES_CHECKED_MS ->
+                    put(
+                            PendingWriteDecisions.onFencesChecked(
+                                    link, change.getFencesCheckedMs()),
+                            image);
             case CREATE, KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }
@@ -102,7 +111,10 @@ public final class LinkDecisions {
                         .setName(name)
                         .setSettings(command.getSettings())
                         .setSourceClusterId(command.getSourceClusterId());
-        return done(edit.links(links.with(link.build())).build());
+        return done(
+                SchemaIdDecisions.separate(
+                        edit.links(links.with(link.build())).build(),
+                        command.getSchemaIdRangesList()));
     }
 
     private static Decision alter(Link link, AlterLink command, ClusterImage image) {
@@ -169,6 +181,19 @@ public final class LinkDecisions {
                     image,
                     "The link is paused: run 'moldau link resume %s' first."
                             .formatted(link.getName()));
+        }
+        for (int id : Links.writersAwaitedBy(cutover, link)) {
+            var node = image.node(id);
+            if (node != null && node.fenced()) {
+                return invalid(
+                        image,
+                        "Node %s has failed during a write to the source, and could complete it after the cutover. Start that node, or remove it from the cluster. If its process has ended, you can instead %s."
+                                .formatted(
+                                        id,
+                                        cutover.getToSource()
+                                                ? "add --accept offsets"
+                                                : "omit --fence-source"));
+            }
         }
         var sorted =
                 cutover.toBuilder()

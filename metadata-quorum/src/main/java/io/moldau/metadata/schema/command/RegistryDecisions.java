@@ -1,9 +1,12 @@
 package io.moldau.metadata.schema.command;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.SchemaIdDecisions;
+import io.moldau.metadata.schema.IdRanges;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.SubjectImage;
@@ -40,11 +43,17 @@ public final class RegistryDecisions {
     public static Decision decide(RegistryChange change, ClusterImage image) {
         return switch (change.getKindCase()) {
             case SUBJECT -> change(change.getSubject(), image);
-            case NEXT_ID ->
-                    Decision.done(with(image.schemas().withCounters(change.getNextId(), 0), image));
+            case NEXT_ID -> reserve(change.getNextId(), image);
             case RESTORE -> restore(change.getRestore(), image);
             case KIND_NOT_SET -> invalid(image);
         };
+    }
+
+    private static Decision reserve(long nextId, ClusterImage image) {
+        return Decision.done(
+                SchemaIdDecisions.separate(
+                        with(image.schemas().withCounters(nextId, 0), image),
+                        IdRanges.containing(nextId - 1)));
     }
 
     private static Decision change(SubjectChange change, ClusterImage image) {
@@ -94,7 +103,7 @@ public final class RegistryDecisions {
                         ? schema.id()
                         : registry.find(schema, add.getNormalizes())
                                 .map(same -> (long) same.id())
-                                .orElse(registry.nextId());
+                                .orElse(registry.newId());
         if (id > Integer.MAX_VALUE) {
             return Decision.rejected(
                     image, Errors.POLICY_VIOLATION, "All schema ids have been used.");
@@ -103,11 +112,36 @@ public final class RegistryDecisions {
             return Decision.rejected(
                     image, CONFLICT, "The id %s belongs to another schema.".formatted(id));
         }
+        if (add.getKeepsId() && !add.getReusesDeletedId() && hadOther(registry, schema)) {
+            return Decision.rejected(
+                    image,
+                    CONFLICT,
+                    "The id %s may have belonged to another schema that was permanently deleted, so its records would be decoded wrongly. If no record or client has that id, use 'moldau schemas import --reuse-deleted-ids', or register with force=true."
+                            .formatted(id));
+        }
         var version = new Version(add.getNumber(), (int) id, false, add.getTimeMs());
         var changed =
                 registry.with(schema.withId((int) id)).withChanged(subject.plus(List.of(version)));
+        if (!add.getKeepsId() && id == registry.ranges().next()) {
+            changed = changed.with(registry.ranges().advanced(SchemaIdDecisions.seedOf(image)));
+        }
         return Decision.accepted(
-                with(changed, image), new Outcome.SchemaRegistered(changed.schemaOf(version)));
+                avoiding(
+                        add.getKeepsId() ? rangesOfNew(List.of(schema), registry) : List.of(),
+                        with(changed, image)),
+                new Outcome.SchemaRegistered(changed.schemaOf(version)));
+    }
+
+    /// The registry that has assigned a kept ID may assign the following ones too.
+    private static List<Integer> rangesOfNew(List<StoredSchema> kept, SchemasImage registry) {
+        return kept.stream()
+                .filter(schema -> !registry.schemas().containsKey(schema.id()))
+                .flatMap(schema -> IdRanges.containing(schema.id()).stream())
+                .toList();
+    }
+
+    private static ClusterImage avoiding(List<Integer> ranges, ClusterImage image) {
+        return ranges.isEmpty() ? image : SchemaIdDecisions.separate(image, ranges);
     }
 
     private static Decision delete(
@@ -136,11 +170,16 @@ public final class RegistryDecisions {
         }
         var settings =
                 delete.getClearsSettings() ? Settings.getDefaultInstance() : subject.settings();
-        return Decision.done(
-                with(
-                        image.schemas()
-                                .withChanged(subject.with(List.copyOf(remaining)).with(settings)),
-                        image));
+        var changed =
+                image.schemas().withChanged(subject.with(List.copyOf(remaining)).with(settings));
+        for (var version : subject.versions()) {
+            if (!changed.schemas().containsKey(version.schemaId())
+                    && image.supports(FeatureLevel.SCHEMA_ID_RANGES)) {
+                var schema = image.schemas().schemaOf(version);
+                changed = changed.with(changed.deleted().plus(schema.id(), schema.digest()));
+            }
+        }
+        return Decision.done(with(changed, image));
     }
 
     /// May be repeated.
@@ -150,9 +189,14 @@ public final class RegistryDecisions {
             return stale(image);
         }
         var registry = image.schemas().withCounters(part.getNextId(), 0);
-        for (var proto : part.getSchemasList()) {
-            var schema = StoredSchema.of(proto);
-            if (hasOther(registry, schema)) {
+        if (image.supports(FeatureLevel.SCHEMA_ID_RANGES)) {
+            registry = registry.with(registry.deleted().plus(part.getDeleted()));
+        }
+        var schemas = part.getSchemasList().stream().map(StoredSchema::of).toList();
+        var ranges = new ArrayList<>(part.getTakenRangesList());
+        ranges.addAll(rangesOfNew(schemas, registry));
+        for (var schema : schemas) {
+            if (hasOther(registry, schema) || hadOther(registry, schema)) {
                 return Decision.rejected(
                         image,
                         CONFLICT,
@@ -175,20 +219,25 @@ public final class RegistryDecisions {
         }
         var loaded = registry;
         boolean isWhole =
-                part.getSchemasList().stream()
-                                .flatMap(schema -> StoredSchema.of(schema).references().stream())
+                schemas.stream()
+                                .flatMap(schema -> schema.references().stream())
                                 .allMatch(reference -> loaded.version(reference.target()) != null)
                         && part.getSubjectsList().stream()
                                 .flatMap(subject -> subject.getVersionsList().stream())
                                 .allMatch(version ->
                                         loaded.schemas().containsKey(version.getSchemaId()));
-        return isWhole ? Decision.done(with(loaded, image)) : stale(image);
+        return isWhole ? Decision.done(avoiding(ranges, with(loaded, image))) : stale(image);
     }
 
     /// Returns true if the schema's ID belongs to a different one.
     public static boolean hasOther(SchemasImage registry, StoredSchema schema) {
         var existing = registry.schemas().get(schema.id());
         return existing != null && !existing.isSameAs(schema, false);
+    }
+
+    /// Returns true if the schema's ID is unused, but may have belonged to a different one.
+    public static boolean hadOther(SchemasImage registry, StoredSchema schema) {
+        return !registry.schemas().containsKey(schema.id()) && registry.deleted().hadOther(schema);
     }
 
     /// Returns a version of `added` that has another ID in the registry, or null.

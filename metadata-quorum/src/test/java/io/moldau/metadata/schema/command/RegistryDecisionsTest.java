@@ -6,15 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.ImportImage;
+import io.moldau.metadata.ImportOffer;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.schema.IdRanges;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.SubjectVersion;
+import io.moldau.proto.link.CreateLink;
+import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.registry.AddVersion;
 import io.moldau.proto.registry.Compatibility;
 import io.moldau.proto.registry.DeleteVersions;
@@ -26,7 +31,9 @@ import io.moldau.proto.registry.SubjectChange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -131,7 +138,8 @@ class RegistryDecisionsTest {
         apply(delete("b", true));
         apply(delete("a", true));
 
-        assertThat(image.schemas()).isEqualTo(SchemasImage.EMPTY.withCounters(3, 4));
+        assertThat(image.schemas())
+                .isEqualTo(SchemasImage.EMPTY.withCounters(3, 4).with(image.schemas().deleted()));
         assertThat(apply(add("a", "z"))).isEqualTo(3);
     }
 
@@ -141,6 +149,9 @@ class RegistryDecisionsTest {
         apply(add("b", "y", new SubjectVersion("a", 1)));
         apply(add("c", "x"));
         apply(delete("b", false));
+        createLink("old", Set.of(7));
+        apply(add("e", "z"));
+        apply(delete("e", true));
         apply(
                 checked("d")
                         .setSettings(
@@ -157,12 +168,114 @@ class RegistryDecisionsTest {
     }
 
     @Test
-    void aRecoveredClusterSkipsTheIdsThatTheLostQuorumMayHaveAssigned() {
+    void eachRecoveryLeavesTheIdsThatAnotherQuorumMayHaveAssigned() {
         apply(add("a", "x"));
+        var copy = image;
+        var ids = new ArrayList<>(List.of(apply(add("b", "y"))));
 
-        image = ClusterRecovery.recover(image, 1, Uuid.ONE_UUID, Set.of(), 0).image();
+        for (var directoryId : List.of(new Uuid(3, 5), new Uuid(8, 1))) {
+            image = ClusterRecovery.recover(copy, 1, directoryId, Set.of(), 0).image();
+            ids.add(apply(add("b", "z")));
+        }
 
-        assertThat(Stream.of(add("b", "y"), add("c", "x")).map(this::apply))
-                .containsExactly(2 + SchemasImage.ID_INCREMENT, 1);
+        assertThat(ids).doesNotHaveDuplicates();
+        assertThat(apply(add("c", "x"))).isEqualTo(1);
+    }
+
+    private void accept(MetadataCommand command) {
+        var decision = MetadataMachine.decide(command, image);
+        assertThat(decision.outcome()).isNotInstanceOf(Outcome.Rejected.class);
+        image = decision.image();
+    }
+
+    private void createLink(String name, Set<Integer> rangesOfSource) {
+        accept(
+                new MetadataCommand.ChangeLink(
+                        LinkChange.newBuilder()
+                                .setLink(name)
+                                .setCreate(
+                                        CreateLink.newBuilder()
+                                                .addAllSchemaIdRanges(rangesOfSource))
+                                .build()));
+    }
+
+    private void registerNode() {
+        accept(
+                MetadataCommand.RegisterNode.standalone(
+                        1, Uuid.ONE_UUID, new Uuid(2, 7), List.of(), null, 0));
+    }
+
+    private Object importAs(int id, String subject, String text) {
+        var change = add(subject, text);
+        change.getAddBuilder().setKeepsId(true).getSchemaBuilder().setId(id);
+        return apply(change);
+    }
+
+    private List<Integer> rangeOf(Object id) {
+        var range = IdRanges.containing((Integer) id);
+        assertThat(range).hasSize(1);
+        return range;
+    }
+
+    @Test
+    void aLinkFromAnEarlierLevelGetsItsRangeAtTheFinalization() {
+        image =
+                new ImageEdit(image)
+                        .featureLevel(FeatureLevel.SCHEMA_ID_RANGES.number() - 1)
+                        .build();
+        registerNode();
+        createLink("old", Set.of(5));
+        assertThat(image.schemas()).isEqualTo(SchemasImage.EMPTY);
+
+        accept(new MetadataCommand.RaiseFeatureLevel("", FeatureLevel.NEWEST));
+
+        assertThat((Integer) apply(add("a", "x"))).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
+    }
+
+    @Test
+    void anImportedClusterHasARange() {
+        var offer = new ImportOffer(1, true, Map.of(), List.of(1), Map.of(), Map.of(), null);
+        registerNode();
+        image = new ImageEdit(image).put(ImportImage.NONE.with(offer)).build();
+
+        accept(new MetadataCommand.RaiseFeatureLevel("", FeatureLevel.NEWEST));
+
+        assertThat((Integer) apply(add("a", "x"))).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
+    }
+
+    @Test
+    void aClusterLeavesItsRangeOnlyIfTheSourceUsesIt() {
+        createLink("first", Set.of());
+        int id = (Integer) apply(add("a", "x"));
+        createLink("second", Set.of());
+        assertThat(apply(add("b", "y"))).isEqualTo(id + 1);
+
+        createLink("third", Set.copyOf(rangeOf(id)));
+
+        assertThat(rangeOf(apply(add("c", "z")))).isNotEqualTo(rangeOf(id));
+    }
+
+    @Test
+    void theIdsThatFollowAnImportedOneAreLeftToItsRegistry() {
+        createLink("old", Set.of());
+        int id = (Integer) apply(add("a", "x"));
+
+        assertThat(
+                        List.of(
+                                importAs(1, "b", "y"),
+                                importAs(id + 1, "c", "z"),
+                                importAs(Integer.MAX_VALUE, "d", "v")))
+                .containsExactly(1, id + 1, Integer.MAX_VALUE);
+
+        assertThat(rangeOf(apply(add("e", "w")))).isNotEqualTo(rangeOf(id));
+    }
+
+    @Test
+    void aDeletedIdIsImportedOnlyWithItsOwnSchema() {
+        apply(add("a", "x"));
+        apply(delete("a", true));
+
+        assertThat(List.of(importAs(1, "a", "y"), importAs(1, "a", "x")))
+                .containsExactly(RegistryDecisions.CONFLICT, 1);
     }
 }

@@ -50,7 +50,8 @@ final class RestoredMetadata {
             links = restored.contains(topic.name()) ? links : links.withoutTopic(topic.name());
         }
         for (var link : links.links().values()) {
-            links = links.with(link.toBuilder().setPaused(true).clearCutover().build());
+            var paused = link.toBuilder().setPaused(true).clearCutover().clearPendingWrites();
+            links = links.with(paused.build());
         }
         return links.toSnapshot();
     }

@@ -4,6 +4,7 @@ import io.moldau.broker.backup.format.BackupException;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.backup.command.RestoreDecisions;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectVersion;
@@ -82,7 +83,7 @@ final class SchemaRestore {
         }
         if (!plan.conflicts.isEmpty()) {
             throw new BackupException(
-                    "The records could not be decoded here, because this cluster has other schemas under %s%s. Restore into a cluster without them, or add --skip-schemas to restore only the records."
+                    "The records could not be decoded here, because this cluster has or had other schemas under %s%s. Restore into a cluster without them, or add --skip-schemas to restore only the records."
                             .formatted(
                                     plan.conflicts.stream()
                                             .limit(NAMED_CONFLICTS_MAX)
@@ -99,6 +100,10 @@ final class SchemaRestore {
         if (target.supports(FeatureLevel.SCHEMA_REGISTRY)
                 && (topic == null || plan.partBytes > 0)) {
             plan.endPart();
+        }
+        if (target.supports(FeatureLevel.SCHEMA_ID_RANGES)
+                && !RestoreDecisions.isOwn(restore, target)) {
+            plan.addUsedIds();
         }
         return plan.parts.stream()
                 .<MetadataCommand>map(part ->
@@ -140,7 +145,8 @@ final class SchemaRestore {
                     referenced.name());
         }
         var existing = target.version(targetName);
-        if (RegistryDecisions.hasOther(target, schema)) {
+        if (RegistryDecisions.hasOther(target, schema)
+                || RegistryDecisions.hadOther(target, schema)) {
             conflicts.add("the id " + schema.id());
         } else if (existing != null && existing.schemaId() != schema.id()) {
             conflicts.add(targetName.toString());
@@ -161,6 +167,19 @@ final class SchemaRestore {
         partBytes += VERSION_BYTES + name.length();
         return partSubjects.computeIfAbsent(
                 name, _ -> Subject.newBuilder().setName(name).setSettings(subject.settings()));
+    }
+
+    /// Records may have IDs whose schemas the restore does not bring.
+    private void addUsedIds() {
+        var part =
+                RestoredSchemas.newBuilder()
+                        .setRestoreId(restore.getId())
+                        .addAllTakenRanges(source.ranges().inUse());
+        if (restore.getWholeCluster()) {
+            parts.add(part.setDeleted(source.deleted().toProto()).build());
+        } else if (part.getTakenRangesCount() > 0) {
+            parts.add(part.build());
+        }
     }
 
     private void endPart() {

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// @param submitter submits a command within the cluster's limits; its future never fails
 public record LinkContext(
         String name,
+        int nodeId,
         MetadataStore store,
         BiFunction<Role, MetadataCommand, CompletableFuture<Outcome>> submitter,
         Supplier<BrokerConfig> settings,
@@ -49,7 +50,12 @@ public record LinkContext(
     /// Returns a context that submits every command in `role`.
     public LinkContext as(Role role) {
         return new LinkContext(
-                name, store, (_, command) -> submitter.apply(role, command), settings, clock);
+                name,
+                nodeId,
+                store,
+                (_, command) -> submitter.apply(role, command),
+                settings,
+                clock);
     }
 
     public ClusterImage image() {

@@ -109,9 +109,11 @@ final class CutoverRun {
                             .orElse(waitingFor.equals(TRANSACTIONS_TO_END) ? HANGING_ADVICE : "");
             rollBack(source, current, "it timed out waiting for " + waitingFor + topics + problem);
         } else if ((blocked == null || link.nowMs() - comparedAtMs >= COMPARISON_INTERVAL_MS)
+                && isOnlyWriter(current)
                 && (current.getCutover().getToSource() || tryFence(source, current))) {
             try {
                 if (link.nowMs() - nextTopicSyncMs >= 0) {
+                    SourceFence.repair(link, source);
                     topicSync.run(source, current);
                     nextTopicSyncMs = link.nowMs() + TOPIC_SYNC_INTERVAL_MS;
                 }
@@ -128,6 +130,17 @@ final class CutoverRun {
 
     private List<LinkedTopic> topicsOf(Link current) {
         return link.topics().stream().filter(topic -> Links.isInCutover(current, topic)).toList();
+    }
+
+    /// No other node can begin a write during this controller's role.
+    private boolean isOnlyWriter(Link current) throws LinkException {
+        var writers = Links.writersAwaitedBy(current.getCutover(), link.requireLink());
+        if (!writers.isEmpty()) {
+            waitFor(
+                    "node %s to end its write to the source".formatted(writers.getFirst()),
+                    List.of());
+        }
+        return writers.isEmpty();
     }
 
     private boolean tryFence(SourceCluster source, Link current) throws LinkException {

@@ -73,6 +73,10 @@ public final class LinkController implements Runnable {
     public void run() {
         while (!signal.isStopped()) {
             var controller = controllerRole.get();
+            if (SourceWrites.hasOwn(node)) {
+                disconnect(); // The admin client would repeat the request of a failed write.
+                abandonWrite(node.nodeId());
+            }
             var current = node.link();
             if (current != null && controller.isPresent()) {
                 assume(Role.LinkController.of(controller.get().term(), current));
@@ -86,6 +90,12 @@ public final class LinkController implements Runnable {
         disconnect();
     }
 
+    /// Only this thread writes for its node, so no write is in progress between its rounds. The
+    /// write may also be that of an earlier process. The next round repeats a failed attempt.
+    private void abandonWrite(int nodeId) {
+        Tasks.runSafely(() -> SourceWrites.abandon(node, nodeId), LOGGER, "link controller failed");
+    }
+
     /// What the controller has observed in an earlier role may be outdated.
     private void assume(Role current) {
         if (!current.equals(role)) {
@@ -97,6 +107,10 @@ public final class LinkController implements Runnable {
     }
 
     private void runOnce(Link current) {
+        var pending = current.getPendingWrites();
+        pending.getNodeIdsList().stream()
+                .filter(id -> link.image().node(id) == null)
+                .forEach(this::abandonWrite);
         if (current.hasCutover()) {
             continueCutover(current);
             return;
@@ -106,7 +120,7 @@ public final class LinkController implements Runnable {
         boolean isDue =
                 link.nowMs() - nextSyncMs >= 0 || (hasObsoleteFence && !isFenceRemovalPending);
         isFenceRemovalPending = hasObsoleteFence;
-        if (!hasObsoleteFence && !hasWork(current)) {
+        if (!hasObsoleteFence && pending.getFencesCount() == 0 && !hasWork(current)) {
             disconnect();
             if (!current.getReport().getProblem().isEmpty()) {
                 report(current, current.getReport().toBuilder().clearProblem().build());
@@ -171,7 +185,8 @@ public final class LinkController implements Runnable {
         try {
             cluster.checkClusterId(current.getSourceClusterId());
             SourceFence.removeObsolete(link, cluster);
-            if (!current.getPaused()) {
+            SourceFence.repair(link, cluster);
+            if (hasWork(current)) {
                 notices.addAll(topicSync.run(cluster, current).notices());
                 notices.addAll(AccessSync.run(link, cluster));
                 var copies = topicsIn(State.COPYING);

@@ -224,17 +224,40 @@ final class OffsetSync {
                 return notices;
             }
         }
-        var writes = new HashMap<String, KafkaFuture<Void>>();
+        var changes = new HashMap<String, Map<TopicPartition, OffsetAndMetadata>>();
         groups.committed()
                 .forEach((group, committed) -> {
                     var offsets = offsetsToWriteBack(group, committed);
                     if (!offsets.isEmpty()) {
-                        writes.put(
-                                group,
-                                source.admin().alterConsumerGroupOffsets(group, offsets).all());
+                        changes.put(group, offsets);
                     }
                 });
         var withMembers = new TreeSet<String>();
+        if (!changes.isEmpty()) {
+            SourceWrites.run(link, List.of(), () -> withMembers.addAll(write(changes)));
+        }
+        if (isFinal && !withMembers.isEmpty()) {
+            throw new LinkException(
+                    "these groups have members in the source: " + summary(withMembers));
+        }
+        if (isFinal) {
+            SourceWrites.run(link, List.of(), () -> renewInSource(groups));
+        }
+        noteGaps(groups);
+        note(
+                "Offsets are not written back for groups that have members in the source: ",
+                withMembers);
+        notices.addAll(new ShareOffsetSync(link, source, local).copyToSource(groups));
+        return notices;
+    }
+
+    /// Returns the groups that have rejected their offsets, because they have members.
+    private List<String> write(Map<String, Map<TopicPartition, OffsetAndMetadata>> changes)
+            throws LinkException {
+        var writes = new HashMap<String, KafkaFuture<Void>>();
+        changes.forEach((group, offsets) ->
+                writes.put(group, source.admin().alterConsumerGroupOffsets(group, offsets).all()));
+        var withMembers = new ArrayList<String>();
         for (var write : writes.entrySet()) {
             if (SourceCluster.attempt(write.getValue()).failure()
                     instanceof UnknownMemberIdException) {
@@ -243,19 +266,7 @@ final class OffsetSync {
                 source.get(write.getValue(), "write the offsets of " + write.getKey());
             }
         }
-        if (isFinal && !withMembers.isEmpty()) {
-            throw new LinkException(
-                    "these groups have members in the source: " + summary(withMembers));
-        }
-        if (isFinal) {
-            renewInSource(groups);
-        }
-        noteGaps(groups);
-        note(
-                "Offsets are not written back for groups that have members in the source: ",
-                withMembers);
-        notices.addAll(new ShareOffsetSync(link, source, local).copyToSource(groups));
-        return notices;
+        return withMembers;
     }
 
     /// Commits the unchanged offsets of the returning groups again. That restarts their retention

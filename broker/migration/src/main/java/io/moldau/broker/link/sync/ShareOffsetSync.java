@@ -116,16 +116,19 @@ final class ShareOffsetSync {
             var id = group.getKey();
             var changes = changesOf(local.shareStarts(id), group.getValue(), false);
             if (!changes.isEmpty() && local.isUsed(id)) {
-                var failure =
-                        SourceCluster.attempt(
-                                        source.admin().alterShareGroupOffsets(id, changes).all())
-                                .failure();
-                if (failure != null) {
-                    onWriteFailure(id, failure);
-                }
+                SourceWrites.run(link, List.of(), () -> write(id, changes));
             }
         }
         return notices();
+    }
+
+    private void write(String id, Map<TopicPartition, Long> starts) throws LinkException {
+        var failure =
+                SourceCluster.attempt(source.admin().alterShareGroupOffsets(id, starts).all())
+                        .failure();
+        if (failure != null) {
+            onWriteFailure(id, failure);
+        }
     }
 
     /// Returns the offsets of `origin`, limited to the copied records, that `copy` needs.

@@ -20,29 +20,64 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 /// so any controller can remove it again. An equal ACL that existed before is left alone.
 ///
 /// The source cannot reject the request of a deposed controller. Each request is therefore followed
-/// by a look at the current metadata, and is undone if a later decision contradicts it.
+/// by a look at the current metadata, and is undone if a later decision contradicts it. If the
+/// sender does not get that far, the controller [repairs][#repair] the fence.
 final class SourceFence {
     private SourceFence() {}
 
     static void create(LinkContext link, SourceCluster source, List<LinkedTopic> topics)
             throws LinkException {
-        var existing =
-                new HashSet<>(
-                        source.get(
-                                source.admin().describeAcls(AclBindingFilter.ANY).values(),
-                                "fence the source"));
+        var existing = aclsOf(source, "fence the source");
+        // These may be the result of a late request, and then belong to the link.
+        SourceWrites.pending(link)
+                .getFencesList()
+                .forEach(name -> existing.remove(SourceAccess.fenceOf(name)));
         var names =
                 topics.stream()
                         .map(LinkedTopic::getName)
                         .filter(name -> !existing.contains(SourceAccess.fenceOf(name)))
                         .toList();
         if (!names.isEmpty()) {
-            record(link, names, true);
-            try {
-                write(source, names, true);
-            } finally {
-                undoIfLate(link, source, names, true);
+            SourceWrites.run(
+                    link,
+                    names,
+                    () -> {
+                        record(link, names, true);
+                        try {
+                            write(source, names, true);
+                        } finally {
+                            undoIfLate(link, source, names, true);
+                        }
+                    });
+        }
+    }
+
+    private static Set<AclBinding> aclsOf(SourceCluster source, String action)
+            throws LinkException {
+        return new HashSet<>(
+                source.get(source.admin().describeAcls(AclBindingFilter.ANY).values(), action));
+    }
+
+    /// Corrects the fences that a request without a response may have changed.
+    static void repair(LinkContext link, SourceCluster source) throws LinkException {
+        var pending = SourceWrites.pending(link);
+        if (pending.getFencesCount() == 0) {
+            return;
+        }
+        long startMs = link.clock().wallMs();
+        var existing = aclsOf(source, "check the ACLs that deny writes in the source");
+        for (boolean denies : List.of(true, false)) {
+            var wrong =
+                    pending.getFencesList().stream()
+                            .filter(name -> existing.contains(SourceAccess.fenceOf(name)) == denies)
+                            .filter(name -> isContradicted(link, name, denies))
+                            .toList();
+            if (!wrong.isEmpty()) {
+                SourceWrites.run(link, wrong, () -> undoIfLate(link, source, wrong, denies));
             }
+        }
+        if (pending.getNodeIdsCount() == 0 && startMs >= pending.getCheckUntilMs()) {
+            link.apply(LinkChange.newBuilder().setFencesCheckedMs(startMs));
         }
     }
 
@@ -75,9 +110,17 @@ final class SourceFence {
     static void remove(LinkContext link, SourceCluster source, Supplier<List<String>> removable)
             throws LinkException {
         var names = removable.get();
-        if (names.isEmpty()) {
-            return;
+        if (!names.isEmpty()) {
+            SourceWrites.run(link, names, () -> remove(link, source, names, removable));
         }
+    }
+
+    private static void remove(
+            LinkContext link,
+            SourceCluster source,
+            List<String> names,
+            Supplier<List<String>> removable)
+            throws LinkException {
         try {
             write(source, names, false);
         } catch (LinkException failure) {

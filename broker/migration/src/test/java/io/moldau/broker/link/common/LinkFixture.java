@@ -35,6 +35,7 @@ public final class LinkFixture implements AutoCloseable {
     public final LinkContext link =
             new LinkContext(
                     "old",
+                    1,
                     store,
                     store::submit,
                     () -> BrokerConfig.load(SettingSources.of(settings)),

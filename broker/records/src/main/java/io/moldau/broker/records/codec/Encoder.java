@@ -88,6 +88,10 @@ public final class Encoder {
         return options.format().hasSchema();
     }
 
+    boolean hasRegistry() {
+        return schemas != null && schemas.hasRegistry();
+    }
+
     /// Returns a decoder that reads data as a consumer of the topic would.
     Decoder decoder(DataFormat format) {
         return new Decoder(

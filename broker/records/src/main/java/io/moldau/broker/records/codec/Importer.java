@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// - An edited decoded form is encoded only if the user has selected its format. It keeps its
 ///   schema and everything that was not edited.
 /// - If the schema id means something else to the topic's registry, or the user has selected
-///   another schema, the decoded form is encoded with a schema of the same type.
+///   another schema, the decoded form is encoded with a schema of the same type. Without a selected
+///   format, such data is rejected.
 @NullMarked
 public final class Importer {
     /// @param bytes null for a tombstone
@@ -103,9 +104,27 @@ public final class Importer {
                         "%sDecoded differs from the bytes. Set --%s-format %s to encode it, or remove it to send the bytes."
                                 .formatted(part, part, data.format().label()));
             }
+            requireSameMeaning(data, headers);
             return Imported.unchanged(data.bytes());
         }
         return selected == data.format() ? inSameFormat(data, headers) : converted(data, headers);
+    }
+
+    /// Rejects bytes whose schema id the topic's registry has for another schema, or could still
+    /// assign to one.
+    private void requireSameMeaning(Exported data, Header[] headers) {
+        if (data.schemaId() == null || data.checksum() == null || !encoder.hasRegistry()) {
+            return;
+        }
+        var decoded = decode(data.format(), data.bytes(), headers);
+        if (decoded instanceof Decoded.Failed(SchemaLookupException unknown, _)) {
+            throw unknown;
+        }
+        if (!(decoded instanceof Decoded.Value original && isSameSchema(data, original))) {
+            throw new CodecException(
+                    "The registry lacks the schema id %s, or has it for another schema, so consumers would misread the %s. Copy the schemas with 'moldau schemas import', set --%s-format %s to encode it with the topic's schema, or name the consumers' registry with --schema-registry."
+                            .formatted(data.schemaId(), part, part, data.format().label()));
+        }
     }
 
     private Imported withEditedBytes(Exported data, ExportChecksum checksum, Header[] headers) {

@@ -1,6 +1,7 @@
 package io.moldau.broker.records.codec;
 
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.metadata.schema.IdRanges;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.UUID;
@@ -14,7 +15,8 @@ public final class WireFormat {
     private static final int ID_PREFIX_BYTES = 5;
     private static final int GUID_PREFIX_BYTES = 17;
 
-    /// Registries count ids from 1. The bound rejects most other data that starts with 0.
+    /// Registries count ids from 1, or in [IdRanges]. The bound rejects most other data that starts
+    /// with 0.
     private static final int LIKELY_ID_MAX = 1 << 24;
 
     private WireFormat() {}
@@ -25,7 +27,7 @@ public final class WireFormat {
             return null;
         }
         int id = bytes.getInt(bytes.position() + 1);
-        return id > 0 && id < LIKELY_ID_MAX ? id : null;
+        return (id > 0 && id < LIKELY_ID_MAX) || !IdRanges.containing(id).isEmpty() ? id : null;
     }
 
     /// Like [#likelyId], but returns null for eight bytes, because most longs start in the same

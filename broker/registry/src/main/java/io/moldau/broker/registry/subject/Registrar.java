@@ -70,7 +70,8 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
 
     /// Returns the existing version if the subject has the schema.
     ///
-    /// @param skipsCheck whether to register an incompatible schema
+    /// @param skipsCheck whether to register an incompatible schema, or one with the ID of a
+    ///   deleted one
     public Registered register(boolean skipsCheck) {
         access.require(AclOperation.WRITE, subject, "RegisterSchema");
         if (skipsCheck) {
@@ -85,7 +86,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                             .map(version ->
                                     new Registered(
                                             registry, version.number(), registry.schemaOf(version)))
-                            .orElseGet(() -> add(checked.candidate(), registry));
+                            .orElseGet(() -> add(checked.candidate(), registry, skipsCheck));
                 });
     }
 
@@ -153,7 +154,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                 deadline);
     }
 
-    private Registered add(Candidate candidate, SchemasImage registry) {
+    private Registered add(Candidate candidate, SchemasImage registry, boolean skipsCheck) {
         int number = request.version() != null ? request.version() : nextNumber(registry);
         if (registry.subject(subject).version(number) != null) {
             throw RegistryError.NOT_PERMITTED.with(
@@ -170,6 +171,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                         .setNumber(number)
                         .setTimeMs(store.nowMs())
                         .setKeepsId(request.id() != null)
+                        .setReusesDeletedId(skipsCheck)
                         .setNormalizes(normalizes(registry))
                         .addAllReferencedIds(candidate.referencedIds());
         var outcome =

@@ -13,7 +13,9 @@ import io.moldau.cli.link.LinkNode;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.PartitionCommit;
+import io.moldau.metadata.Role;
 import io.moldau.metadata.TopicCommits;
+import io.moldau.proto.link.BeginWrite;
 import io.moldau.proto.link.Cutover;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.EndCutover;
@@ -21,16 +23,20 @@ import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
 import io.moldau.proto.link.ReportProgress;
+import io.moldau.proto.link.Subject;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.config.ConfigResource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,7 +72,7 @@ class DeposedControllerTest {
     @BeforeEach
     void link() throws Exception {
         quorum = new LinkedQuorum(source);
-        deposed = new PausingStore(quorum.store);
+        deposed = new PausingStore(quorum.store.withNode(2), 2);
         cluster = new SourceCluster(quorum.source);
     }
 
@@ -86,7 +92,12 @@ class DeposedControllerTest {
                                                         .setProgress(
                                                                 Progress.newBuilder()
                                                                         .setKnown(true)
-                                                                        .setCopiedOffset(9)))));
+                                                                        .setCopiedOffset(9)
+                                                                        .setEndOffset(9)
+                                                                        .setCutoverId(
+                                                                                current()
+                                                                                        .link()
+                                                                                        .getCutoverId())))));
     }
 
     private void begin(Cutover.Builder cutover) {
@@ -128,22 +139,12 @@ class DeposedControllerTest {
         var retention =
                 new AlterConfigOp(new ConfigEntry("retention.ms", "5"), AlterConfigOp.OpType.SET);
         source.admin().incrementalAlterConfigs(Map.of(resource, List.of(retention))).all().get();
-        var roles = new ArrayDeque<>(List.of(quorum.store.controllerRole()));
+        var role = quorum.store.controllerRole();
         if (!isCurrent) {
             quorum.store.electController();
         }
-        var controller = new AtomicReference<LinkController>();
-        controller.set(
-                new LinkController(
-                        deposed.link(),
-                        () -> {
-                            if (roles.isEmpty()) {
-                                controller.get().stop();
-                            }
-                            return Optional.ofNullable(roles.poll());
-                        }));
 
-        controller.get().run();
+        runOnce(deposed.link(), Optional.of(role));
 
         assertThat(quorum.store.image().configs(resource).containsKey("retention.ms"))
                 .isEqualTo(isCurrent);
@@ -221,6 +222,23 @@ class DeposedControllerTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void offsetsAreWrittenBackOnlyUntilTheReturn(boolean hasReturned) throws Exception {
+        reverseWithACommit();
+        var topics = List.of(quorum.linked());
+        deposed.pause(() -> {
+            if (hasReturned) {
+                begin(Cutover.newBuilder().setToSource(true));
+                end("");
+            }
+            source.commit("app", quorum.topic, new OffsetAndMetadata(3));
+        });
+
+        new OffsetSync(deposed.link().as(quorum.controllerRole()), cluster, topics, false)
+                .copyToSource();
+
+        assertThat(source.committed("app", quorum.topic).offset()).isEqualTo(hasReturned ? 3 : 9);
+    }
+
+    private void reverseWithACommit() {
         quorum.promote();
         quorum.reverse();
         reportProgress();
@@ -235,17 +253,142 @@ class DeposedControllerTest {
                                         quorum.topic,
                                         List.of(new PartitionCommit(0, 9, -1, "")))),
                         MetadataCommand.ANY_COORDINATOR));
-        var topics = List.of(quorum.linked());
-        deposed.pause(() -> {
-            if (hasReturned) {
-                begin(Cutover.newBuilder().setToSource(true));
-                end("");
+    }
+
+    /// Returns true if the topic has returned to the source.
+    private boolean tryToReturn() throws LinkException {
+        reportProgress();
+        var link = current();
+        new CutoverRun(link, new TopicSync(link), link.link().getCutoverId())
+                .step(cluster, link.link());
+        return quorum.linked().getState() == LinkedTopic.State.RETURNED;
+    }
+
+    private void beginReturn() {
+        begin(
+                Cutover.newBuilder()
+                        .setToSource(true)
+                        .setDeadlineMs(Long.MAX_VALUE)
+                        .addAllAccepted(
+                                EnumSet.complementOf(
+                                        EnumSet.of(Subject.UNRECOGNIZED, Subject.OFFSETS))));
+    }
+
+    private void pauseAfterCheck(int number, ThrowingCallable others) {
+        deposed.pauseAfterNextCheck(
+                number == 1 ? others : () -> pauseAfterCheck(number - 1, others));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aLateCommitDoesNotResetAGroupThatHasReturned(int check) throws Exception {
+        reverseWithACommit();
+        var link = deposed.link().as(quorum.controllerRole());
+        var sync = new OffsetSync(link, cluster, List.of(quorum.linked()), false);
+        var hasReturned = new AtomicBoolean();
+        ThrowingCallable returnAndConsume =
+                () -> {
+                    hasReturned.set(tryToReturn());
+                    if (hasReturned.get()) {
+                        source.commit("app", quorum.topic, new OffsetAndMetadata(20));
+                    }
+                };
+        pauseAfterCheck(
+                check,
+                () -> {
+                    quorum.store.electController();
+                    beginReturn();
+                    returnAndConsume.call();
+                });
+
+        var _ = catchThrowable(sync::copyToSource);
+        runOnce(deposed.link(), Optional.empty());
+        if (!hasReturned.get()) {
+            assertThat(catchThrowable(returnAndConsume)).isNull();
+        }
+
+        assertThat(hasReturned).isTrue();
+        assertThat(source.committed("app", quorum.topic).offset()).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReturnWaitsUntilAStoppedWriterRestartsOrIsRemoved(boolean restarts) throws Exception {
+        reverseWithACommit();
+        deposed.pauseAfterNextCheck(deposed::stop);
+        var link = deposed.link().as(quorum.controllerRole());
+        assertThat(catchThrowable(() -> SourceWrites.run(link, List.of(), () -> {}))).isNotNull();
+        quorum.store.electController();
+        beginReturn();
+        assertThat(tryToReturn()).isFalse();
+
+        if (restarts) {
+            runOnce(new PausingStore(quorum.store, 2).link(), Optional.empty());
+        } else {
+            quorum.store.fence(2);
+            quorum.store.apply(new MetadataCommand.UnregisterNode(2));
+        }
+        runOnce(new PausingStore(quorum.store).link(), Optional.of(quorum.store.controllerRole()));
+
+        assertThat(quorum.linked().getState()).isEqualTo(LinkedTopic.State.RETURNED);
+    }
+
+    @Test
+    void aReturnDoesNotPauseTheWritesForAWriterThatHasFailed() {
+        reverseWithACommit();
+        quorum.change(LinkChange.newBuilder().setBeginWrite(BeginWrite.newBuilder().setNodeId(2)));
+        quorum.store.fence(2);
+        var cutover = Cutover.newBuilder().setToSource(true);
+
+        assertThat(
+                        catchThrowable(() ->
+                                current()
+                                        .validate(
+                                                LinkChange.newBuilder().setBeginCutover(cutover))))
+                .hasMessageContainingAll("Node 2", "--accept offsets");
+        begin(cutover.addAccepted(Subject.OFFSETS));
+    }
+
+    /// Runs one round of a node's controller thread.
+    private void runOnce(LinkContext node, Optional<Role.Controller> role) {
+        var controller = new AtomicReference<LinkController>();
+        var roles = new ArrayDeque<>(List.of(role));
+        controller.set(
+                new LinkController(
+                        node,
+                        () -> {
+                            if (roles.isEmpty()) {
+                                controller.get().stop();
+                                return Optional.empty();
+                            }
+                            return roles.poll();
+                        }));
+        controller.get().run();
+    }
+
+    @Test
+    void aLateFenceIsRemovedAlthoughItsSenderHasStopped() throws Exception {
+        begin(Cutover.newBuilder().setFenceSource(true));
+        var link = deposed.link().as(quorum.controllerRole());
+        stopAfterTheLateRequest();
+        assertThat(catchThrowable(() -> fence(link))).isNotNull();
+        assertThat(sourceDeniesWrites()).isTrue();
+
+        runOnce(new PausingStore(quorum.store).link(), Optional.of(quorum.store.controllerRole()));
+
+        assertThat(sourceDeniesWrites()).isFalse();
+    }
+
+    /// The cutover is rolled back before the deposed controller sends its request.
+    private void stopAfterTheLateRequest() {
+        deposed.pauseAfterNextCheck(() -> {
+            if (quorum.linked().getFenced()) {
+                end("it timed out");
+                SourceFence.removeObsolete(current(), cluster);
+                deposed.stop();
+            } else {
+                stopAfterTheLateRequest();
             }
-            source.commit("app", quorum.topic, new OffsetAndMetadata(3));
         });
-
-        new OffsetSync(deposed.link(), cluster, topics, false).copyToSource();
-
-        assertThat(source.committed("app", quorum.topic).offset()).isEqualTo(hasReturned ? 3 : 9);
     }
 }
