@@ -20,7 +20,7 @@ final class AddedPartitionOffsets {
     static void add(CreatePartitions command, ClusterImage before, OffsetTable table) {
         var topic = before.topic(command.topic());
         int added = topic == null ? 0 : command.newTotal() - topic.partitions().size();
-        if (topic == null || added <= 0 || !before.supports(FeatureLevel.DURABLE_WRITES)) {
+        if (topic == null || added <= 0 || !before.supports(FeatureLevel.EXPIRED_OFFSETS)) {
             return;
         }
         // All nodes must choose the same groups. Those with current offsets come first.

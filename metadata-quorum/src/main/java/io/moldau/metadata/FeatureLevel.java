@@ -144,6 +144,9 @@ public enum FeatureLevel {
     /// The leaders of a promoted topic report where its copy has ended.
     PROMOTED_ENDS(19),
 
+    /// Offsets stay when they expire, and a group gets one for each partition that is added.
+    EXPIRED_OFFSETS(20),
+
     /// The impairment of a directory whose syncs are slow.
     SLOW_DISKS(20),
 

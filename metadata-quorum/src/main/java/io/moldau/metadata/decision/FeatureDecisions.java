@@ -161,6 +161,11 @@ public final class FeatureDecisions {
                 && !image.supports(FeatureLevel.SCHEMA_REGISTRY)) {
             return levelTooLow("The schema registry requires");
         }
+        if ((command instanceof MetadataCommand.ExpireOffsets
+                        || command instanceof MetadataCommand.DropExpiredOffsets)
+                && !image.supports(FeatureLevel.EXPIRED_OFFSETS)) {
+            return levelTooLow("Keeping expired offsets requires");
+        }
         if (command instanceof MetadataCommand.RecordRebalance
                 && !image.supports(FeatureLevel.REBALANCE_LOG)) {
             return levelTooLow("Storing rebalances requires");

@@ -195,7 +195,7 @@ final class GroupOffsetProcessor {
                 OffsetExpiry.expired(entry.group(), stable, current.offsetsRetentionMs(), wallMs);
         boolean keepsOffsets =
                 current.keepsExpiredOffsets()
-                        && store.image().supports(FeatureLevel.DURABLE_WRITES);
+                        && store.image().supports(FeatureLevel.EXPIRED_OFFSETS);
         int count = expired.stream().mapToInt(topic -> topic.partitions().size()).sum();
         if (count == committed.size()
                 && pending.isEmpty()
