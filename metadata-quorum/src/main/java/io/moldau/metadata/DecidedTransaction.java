@@ -9,12 +9,24 @@ import org.pcollections.PSet;
 /// @param markerEpoch the epoch of the markers; the next epoch if the markers fence the producer
 /// @param pendingMarkers the partitions whose leaders have not yet confirmed that the marker is
 ///   committed
+/// @param decidedMs the time of a commit, which its markers carry. It differs between the
+///   transactions of one producer epoch. 0 for an abort, and below [FeatureLevel#DECISION_TIMES]
 public record DecidedTransaction(
         String transactionalId,
         ProducerEpoch producer,
         short markerEpoch,
         boolean isCommit,
-        PSet<PartitionId> pendingMarkers) {
+        PSet<PartitionId> pendingMarkers,
+        long decidedMs) {
+
+    public DecidedTransaction(
+            String transactionalId,
+            ProducerEpoch producer,
+            short markerEpoch,
+            boolean isCommit,
+            PSet<PartitionId> pendingMarkers) {
+        this(transactionalId, producer, markerEpoch, isCommit, pendingMarkers, 0);
+    }
 
     /// Returns true if the producer's next transaction has the same epoch.
     public boolean keepsEpoch() {
@@ -22,6 +34,7 @@ public record DecidedTransaction(
     }
 
     public DecidedTransaction with(PSet<PartitionId> remaining) {
-        return new DecidedTransaction(transactionalId, producer, markerEpoch, isCommit, remaining);
+        return new DecidedTransaction(
+                transactionalId, producer, markerEpoch, isCommit, remaining, decidedMs);
     }
 }

@@ -167,6 +167,9 @@ public enum FeatureLevel {
     /// replication defaults are deleted.
     DERIVED_REPLICATION(20),
 
+    /// The markers of a commit carry [DecidedTransaction#decidedMs()].
+    DECISION_TIMES(20),
+
     /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
     /// directory has a journal.
     DURABLE_WRITES(20);

@@ -147,7 +147,7 @@ public final class PartitionLog {
         checkWritable();
         maintenance.onChange();
         prefetcher.onAppend(0);
-        return appender.appendMarker(marker, leaderEpoch, nowMs);
+        return appender.appendMarker(marker, leaderEpoch, marker.appendTimeMs(nowMs));
     }
 
     /// Reads at most `maxBytes` from one segment, starting with the batch that contains `offset`

@@ -277,6 +277,7 @@ final class TransactionCodec {
                 .setProducer(toProto(decided.producer()))
                 .setMarkerEpoch(decided.markerEpoch())
                 .setCommit(decided.isCommit())
+                .setDecidedMs(decided.decidedMs())
                 .addAllPendingMarkers(ProtoValues.byTopic(decided.pendingMarkers()))
                 .build();
     }
@@ -287,7 +288,8 @@ final class TransactionCodec {
                 fromProto(proto.getProducer()),
                 (short) proto.getMarkerEpoch(),
                 proto.getCommit(),
-                HashTreePSet.from(ProtoValues.partitions(proto.getPendingMarkersList())));
+                HashTreePSet.from(ProtoValues.partitions(proto.getPendingMarkersList())),
+                proto.getDecidedMs());
     }
 
     // ---- shared values ----

@@ -48,6 +48,10 @@ public final class TransactionDecisions {
     /// producer no longer writes to would remain expected forever.
     private static final int EXPECTED_RESET_EPOCHS = 64;
 
+    /// A transactional ID's time does not go back by less than this. A larger step is the
+    /// correction of a wrong clock, whose time must not last.
+    private static final long CLOCK_SKEW_MS = 60_000;
+
     private TransactionDecisions() {}
 
     public static Decision initProducerId(InitProducerId command, ClusterImage image) {
@@ -65,7 +69,7 @@ public final class TransactionDecisions {
                     : new Decision(image, producerMismatch(existing, requested));
         }
         var open = existing.openOrExpected(command.nowMs());
-        var aborted = open == null ? image : withDecided(existing, open, true, false, image);
+        var aborted = open == null ? image : withDecided(existing, open, true, false, 0, image);
         // A request without a producer ID comes from a new instance, so the previous instance must
         // not be able to retry.
         var lastOperation =
@@ -145,7 +149,10 @@ public final class TransactionDecisions {
         for (var group : command.groups()) {
             open = open.withGroup(group);
         }
-        return done(new ImageEdit(image).put(existing.with(open, command.nowMs())).build());
+        return done(
+                new ImageEdit(image)
+                        .put(existing.with(open, timeOf(existing, command.nowMs(), 0, image)))
+                        .build());
     }
 
     /// Returns a rejection if the producer cannot continue or start a transaction, otherwise null.
@@ -229,7 +236,9 @@ public final class TransactionDecisions {
                     "Group %s is not part of the transaction.".formatted(block.group()));
         }
         var pending = PendingOffsets.add(open, block, image);
-        var after = new ImageEdit(image).put(existing.with(pending, command.nowMs()));
+        var after =
+                new ImageEdit(image)
+                        .put(existing.with(pending, timeOf(existing, command.nowMs(), 0, image)));
         return new Decision(after.build(), GroupDecisions.commitOutcome(block, image));
     }
 
@@ -258,11 +267,19 @@ public final class TransactionDecisions {
                     Errors.INVALID_TXN_STATE,
                     "%s has no open transaction.".formatted(command.transactionalId()));
         }
+        // Only their times tell the commits of one epoch apart.
+        int stepMs = command.isCommit() && !command.bumpEpoch() ? 1 : 0;
+        long nowMs = timeOf(existing, command.nowMs(), stepMs, image);
         var decided =
                 open == null
                         ? image
                         : withDecided(
-                                existing, open, command.bumpEpoch(), command.isCommit(), image);
+                                existing,
+                                open,
+                                command.bumpEpoch(),
+                                command.isCommit(),
+                                nowMs,
+                                image);
         var next =
                 command.bumpEpoch() ? bumpEpoch(existing.producer(), image) : existing.producer();
         var after =
@@ -270,7 +287,7 @@ public final class TransactionDecisions {
                         existing.transactionalId(),
                         next,
                         existing.timeoutMs(),
-                        command.nowMs(),
+                        nowMs,
                         null,
                         command.bumpEpoch() && open != null
                                 ? expectedAfter(open, existing, decided)
@@ -288,6 +305,15 @@ public final class TransactionDecisions {
         return command.bumpEpoch() || !image.supports(FeatureLevel.COUNTED_ABORTS)
                 ? 0
                 : existing.aborts() + (command.isCommit() ? 0 : 1);
+    }
+
+    /// Returns the time of a command, at least `stepMs` after the transactional ID's last change.
+    private static long timeOf(
+            TransactionImage existing, long nowMs, int stepMs, ClusterImage image) {
+        return image.supports(FeatureLevel.DECISION_TIMES)
+                        && existing.changedAtMs() - nowMs < CLOCK_SKEW_MS
+                ? Math.max(nowMs, existing.changedAtMs() + stepMs)
+                : nowMs;
     }
 
     /// An end with an epoch bump leaves another epoch, so in the current epoch it cannot be a
@@ -323,6 +349,7 @@ public final class TransactionDecisions {
             OpenTransaction open,
             boolean bumpsEpoch,
             boolean isCommit,
+            long nowMs,
             ClusterImage image) {
         int epoch = existing.producer().epoch();
         var decided =
@@ -331,7 +358,8 @@ public final class TransactionDecisions {
                         existing.producer(),
                         (short) (bumpsEpoch ? epoch + 1 : epoch),
                         isCommit,
-                        open.partitions());
+                        open.partitions(),
+                        isCommit && image.supports(FeatureLevel.DECISION_TIMES) ? nowMs : 0);
         var edit = new ImageEdit(image).put(decided).trash(image.trash().withOutcome(decided));
         if (existing.isFirstOfEpoch() && image.supports(FeatureLevel.TRANSACTION_OUTCOMES)) {
             if (!bumpsEpoch) {

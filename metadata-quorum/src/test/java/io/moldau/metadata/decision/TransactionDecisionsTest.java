@@ -24,6 +24,7 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TopicCommits;
 import io.moldau.metadata.TransactionsImage;
 import io.moldau.metadata.machine.MetadataState;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +99,24 @@ class TransactionDecisionsTest {
 
     private TransactionsImage transactions() {
         return state.image().transactions();
+    }
+
+    @Test
+    void theCommitsOfOneEpochHaveDifferentTimesAlthoughTheClockGoesBack() {
+        state.apply(new RaiseFeatureLevel(state.image().clusterId(), FeatureLevel.NEWEST));
+        var producer = newProducer();
+        var timesMs = new ArrayList<Long>();
+
+        for (int i = 0; i < 3; i++) {
+            nowMs = 2_000;
+            addPartitions(producer, FIRST, SECOND);
+            endWithoutEpochBump(producer, true);
+            confirmMarkers(producer, FIRST);
+            timesMs.add(transactions().decided(producer).decidedMs());
+            confirmMarkers(producer, SECOND);
+        }
+
+        assertThat(timesMs).containsExactly(2_002L, 2_003L, 2_004L);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.log.LogCut;
 import io.moldau.log.batch.BatchContinuityCheck;
 import io.moldau.log.batch.BatchLayout;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.LogCorruption;
 import io.moldau.proto.backup.BatchMark;
 import io.moldau.proto.backup.LogBackup;
@@ -71,6 +72,9 @@ final class LogUpload {
 
     /// The largest timestamp of each piece that has a known one, by end offset.
     private final Map<Long, Long> maxTimestampsMs = new TreeMap<>();
+
+    /// Likewise, the earliest decision of each piece's commit markers.
+    private final Map<Long, Long> firstCommitsMs = new TreeMap<>();
 
     /// The pieces of an earlier backup that continue the log from a position on.
     private record Run(
@@ -189,6 +193,10 @@ final class LogUpload {
                 var timeMs = base.getMaxTimestampsMsMap().get(piece.getEndOffset());
                 if (timeMs != null) {
                     maxTimestampsMs.put(piece.getEndOffset(), timeMs);
+                }
+                var commitMs = base.getFirstCommitsMsMap().get(piece.getEndOffset());
+                if (commitMs != null) {
+                    firstCommitsMs.put(piece.getEndOffset(), commitMs);
                 }
             }
             base = null;
@@ -327,6 +335,7 @@ final class LogUpload {
                 new BatchContinuityCheck(
                         nextOffset(), cut.endOffset(), cut.gapless(), cut.epochs());
         long maxTimestampMs = BatchLayout.NO_TIMESTAMP;
+        long firstCommitMs = Long.MAX_VALUE;
         int at = 0;
         while (bytes.limit() - at >= BatchLayout.HEADER_BYTES) {
             long size = BatchLayout.sizeBytes(bytes, at);
@@ -348,6 +357,13 @@ final class LogUpload {
             }
             lastBatchPosition = position + at;
             maxTimestampMs = Math.max(maxTimestampMs, BatchLayout.maxTimestamp(bytes, at));
+            if (BatchLayout.isControl(bytes, at)) {
+                var commit = TxnEndMarker.read(bytes, at).filter(TxnEndMarker::isCommit);
+                firstCommitMs =
+                        Math.min(
+                                firstCommitMs,
+                                commit.map(TxnEndMarker::decidedMs).orElse(Long.MAX_VALUE));
+            }
             at += (int) size;
         }
         if (at == 0 || (!pieces.isEmpty() && BatchLayout.baseOffset(bytes, 0) < nextOffset())) {
@@ -355,6 +371,7 @@ final class LogUpload {
         }
         bytes.limit(at);
         maxTimestampsMs.put(continuity.nextOffset(), maxTimestampMs);
+        firstCommitsMs.put(continuity.nextOffset(), firstCommitMs);
         return continuity.nextOffset();
     }
 
@@ -371,7 +388,10 @@ final class LogUpload {
             throw new LocalFailure(nextOffset(), "they are missing");
         }
         var result =
-                description.toBuilder().addAllPieces(pieces).putAllMaxTimestampsMs(maxTimestampsMs);
+                description.toBuilder()
+                        .addAllPieces(pieces)
+                        .putAllMaxTimestampsMs(maxTimestampsMs)
+                        .putAllFirstCommitsMs(firstCommitsMs);
         local(this::firstTimestampMs).ifPresent(result::setFirstTimestampMs);
         return pieces.isEmpty()
                 ? result.build()

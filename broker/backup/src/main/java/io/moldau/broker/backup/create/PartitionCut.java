@@ -132,7 +132,8 @@ final class PartitionCut {
                         CommittedTransaction.newBuilder()
                                 .setProducerId(decided.producer().producerId())
                                 .setProducerEpoch(decided.producer().epoch())
-                                .setMarkerEpoch(decided.markerEpoch()));
+                                .setMarkerEpoch(decided.markerEpoch())
+                                .setDecidedMs(decided.decidedMs()));
             }
         }
         localStartOffset = log.logStartOffset();

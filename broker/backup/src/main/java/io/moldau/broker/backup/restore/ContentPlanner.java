@@ -168,11 +168,6 @@ public final class ContentPlanner {
             warnings.add(
                     "Transactions that had been committed in only some partitions at that time are aborted in all.");
         }
-        if (content.mayMissTornCommits(request.untilMs())) {
-            warnings.add(
-                    "A transaction in %s was open at that time, and was long or its producer lacks KIP-890. If a partition was changing its leader then, it may be restored in only some partitions; to avoid that, choose another time."
-                            .formatted(content.topic().name()));
-        }
         var partitions = new ArrayList<RestoredPartition>();
         var logs = new ArrayList<PlannedLog>();
         for (var span : content.spans()) {

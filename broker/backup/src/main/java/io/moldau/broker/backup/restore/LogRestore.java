@@ -12,6 +12,7 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.producer.ProducerView;
 import io.moldau.metadata.tier.TieredLogs;
+import io.moldau.proto.backup.CommittedTransaction;
 import io.moldau.proto.backup.LogBackup;
 import io.moldau.proto.backup.OffsetRange;
 import io.moldau.proto.backup.RestoredPartition;
@@ -126,7 +127,7 @@ final class LogRestore {
                                     .formatted(log.partition(), end - 1, open.size()));
                 }
                 for (var producer : open) {
-                    end(log, producer, producer.producerEpoch(), false);
+                    end(log, producer, null);
                 }
                 fillUpTo(log, end);
             }
@@ -255,22 +256,23 @@ final class LogRestore {
                                             && (options.untilMs() <= 0
                                                     || options.untilMs() >= options.markerTimeMs()))
                             .findFirst();
-            short epoch =
-                    committed
-                            .map(each -> (short) each.getMarkerEpoch())
-                            .orElse(producer.producerEpoch());
-            end(log, producer, epoch, committed.isPresent());
+            end(log, producer, committed.orElse(null));
         }
     }
 
-    private void end(PartitionLog log, ProducerView producer, short epoch, boolean isCommit)
+    /// @param committed null to abort
+    private void end(
+            PartitionLog log, ProducerView producer, @Nullable CommittedTransaction committed)
             throws BackupException {
         var marker =
                 new TxnEndMarker(
                         producer.producerId(),
-                        epoch,
+                        committed == null
+                                ? producer.producerEpoch()
+                                : (short) committed.getMarkerEpoch(),
                         Math.max(0, producer.coordinatorEpoch()),
-                        isCommit);
+                        committed != null,
+                        committed == null ? 0 : committed.getDecidedMs());
         require(log, log.appendMarker(marker, epochOf(log), options.markerTimeMs()));
     }
 

@@ -1,14 +1,9 @@
 package io.moldau.broker.backup.restore;
 
 import io.moldau.broker.backup.format.BackupException;
-import io.moldau.broker.backup.restore.PartSummary.Event;
-import io.moldau.broker.backup.restore.PartSummary.Kind;
-import io.moldau.broker.backup.restore.TransactionSplit.Marker;
 import io.moldau.proto.backup.LogBackup;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The records of one partition of a backup up to a time limit. It reads only the objects that the
@@ -32,7 +27,6 @@ final class LogSpan {
     private final long backupBegunMs;
     private long laterOffset;
     private long endOffset;
-    private long scannedOffset;
     private long lastEarlierOffset = -1;
     private @Nullable First first;
 
@@ -44,7 +38,6 @@ final class LogSpan {
         this.backupBegunMs = backupBegunMs;
         this.laterOffset = log.getEndOffset();
         this.endOffset = log.getEndOffset();
-        this.scannedOffset = log.getEndOffset();
     }
 
     /// Reads nothing unless the reader has a time limit.
@@ -79,19 +72,15 @@ final class LogSpan {
                 laterOffset,
                 Long.MIN_VALUE,
                 false,
-                (part, summary) -> {
-                    scannedOffset = part.endOffset();
+                (_, summary) -> {
                     lastEarlierOffset = Math.max(lastEarlierOffset, summary.lastEarlierOffset());
                     endOffset = Math.max(endOffset, summary.lastEarlierMarkerOffset() + 1);
-                    for (var event : summary.events()) {
-                        if (hasAllTransactions && event.kind() == Kind.COMMIT) {
-                            endOffset = Math.max(endOffset, event.offset() + 1);
-                        }
+                    if (hasAllTransactions) {
+                        endOffset = Math.max(endOffset, summary.lastCommitOffset() + 1);
                     }
                     return !hasAllTransactions
-                            && !mayLackMarkers()
                             && summary.lastEarlierOffset() < 0
-                            && (summary.hasMarker() || summary.events().isEmpty());
+                            && !summary.isWithinTransactions();
                 });
     }
 
@@ -209,61 +198,7 @@ final class LogSpan {
         return first;
     }
 
-    /// Returns true if a transaction that was committed around the limit may have no marker here.
-    boolean mayLackMarkers() {
-        return log.getCommittedCount() > 0
-                && untilMs < backupBegunMs
-                && untilMs >= backupBegunMs - TransactionSplit.MARKER_DELAY_MS_MAX;
-    }
-
-    /// Returns the commit markers from a time until shortly after the end, in order.
-    List<Marker> commitsSince(long sinceMs) throws IOException {
-        var markers = new ArrayList<Marker>();
-        var open = new HashMap<Long, Event>();
-        visit(
-                0,
-                sinceMs,
-                false,
-                (part, summary) -> {
-                    for (var event : summary.events()) {
-                        if (event.kind() == Kind.RECORDS) {
-                            open.put(event.producerId(), event);
-                        } else {
-                            var records = open.remove(event.producerId());
-                            if (event.kind() == Kind.COMMIT) {
-                                markers.add(markerOf(event, records));
-                            }
-                        }
-                    }
-                    return part.endOffset() >= scannedOffset;
-                });
-        for (var pending : log.getCommittedList()) {
-            var records = open.get(pending.getProducerId());
-            if (mayLackMarkers()
-                    && records != null
-                    && records.epoch() == pending.getProducerEpoch()) {
-                var missing =
-                        new Event(
-                                Kind.COMMIT,
-                                pending.getProducerId(),
-                                (short) pending.getMarkerEpoch(),
-                                log.getEndOffset(),
-                                backupBegunMs);
-                markers.add(markerOf(missing, records));
-            }
-        }
-        return markers;
-    }
-
-    private Marker markerOf(Event commit, @Nullable Event records) {
-        return new Marker(
-                log.getPartition(),
-                commit.producerId(),
-                commit.epoch(),
-                commit.offset(),
-                commit.timeMs(),
-                records == null || records.timeMs() > commit.timeMs() ? -1 : records.timeMs(),
-                records != null && records.epoch() != commit.epoch(),
-                commit.offset() < endOffset);
+    CommitMarkers commitMarkers() throws IOException {
+        return new CommitMarkers(objects, reader, endOffset, backupBegunMs);
     }
 }

@@ -3,11 +3,13 @@ package io.moldau.broker.backup.restore;
 import io.moldau.broker.backup.work.BackupOptions;
 import io.moldau.broker.tiering.format.ChunkBuffers;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 
-/// Reads the parts that the plan of one restore depends on, each only once although backups share
-/// them. Blocks. One thread at a time may use it.
+/// Reads the parts that the plan of one restore depends on. It summarizes each only once, although
+/// backups share them. Blocks. One thread at a time may use it.
 final class PartReader {
     private record Key(String id, long startOffset) {}
 
@@ -28,15 +30,24 @@ final class PartReader {
         var key = new Key(part.id(), extent.startOffset());
         var summary = summaries.get(key);
         if (summary == null) {
-            var bytes = buffers.acquire(part.sizeBytes());
-            try {
-                part.download().into(bytes);
-                summary = PartSummary.of(bytes, extent.startOffset(), untilMs);
-            } finally {
-                buffers.release(bytes);
-            }
+            summary = parse(part, bytes -> PartSummary.of(bytes, extent.startOffset(), untilMs));
             summaries.put(key, summary);
         }
         return summary;
+    }
+
+    /// Downloads the part at each call, because the markers of all parts would not fit in memory.
+    PartMarkers readMarkers(LogObjects.Extent extent, LogObjects.Part part) throws IOException {
+        return parse(part, bytes -> PartMarkers.of(bytes, extent.startOffset()));
+    }
+
+    private <T> T parse(LogObjects.Part part, Function<ByteBuffer, T> parser) throws IOException {
+        var bytes = buffers.acquire(part.sizeBytes());
+        try {
+            part.download().into(bytes);
+            return parser.apply(bytes);
+        } finally {
+            buffers.release(bytes);
+        }
     }
 }

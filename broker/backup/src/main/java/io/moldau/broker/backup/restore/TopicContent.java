@@ -1,5 +1,8 @@
 package io.moldau.broker.backup.restore;
 
+import static java.util.stream.Collectors.toSet;
+
+import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.BackupStore;
 import io.moldau.broker.backup.format.FallbackStore;
 import io.moldau.broker.backup.format.ObjectSources;
@@ -16,9 +19,6 @@ import java.util.function.Function;
 ///
 /// @param spans by partition index
 record TopicContent(StoredBackup backup, TopicImage topic, List<LogSpan> spans) {
-    /// How long before a time limit the markers are read at first.
-    private static final long LOOKBACK_MS = 1_000;
-
     static SegmentReader segmentsOf(StoredBackup backup, Function<String, ObjectStore> stores) {
         var sources = ObjectSources.byPrefix(backup.metadata().image());
         var store = new FallbackStore(backup.store().store(), () -> sources, stores);
@@ -70,57 +70,39 @@ record TopicContent(StoredBackup backup, TopicImage topic, List<LogSpan> spans) 
         return firstMs;
     }
 
-    /// Returns true if a transaction was open at the time limit whose markers [#tornCommits] may
-    /// not match: they have no epoch of their own, or its records precede the period that is
-    /// searched.
-    boolean mayMissTornCommits(long untilMs) throws IOException {
-        if (!canTear(untilMs)) {
-            return false;
-        }
-        for (var span : spans) {
-            for (var marker :
-                    span.reachesLimit()
-                            ? span.commitsSince(untilMs - LOOKBACK_MS)
-                            : List.<TransactionSplit.Marker>of()) {
-                if (!marker.isRestored()
-                        && marker.recordsMs() <= untilMs
-                        && (!marker.hasOwnEpoch()
-                                || marker.recordsMs()
-                                        < untilMs - TransactionSplit.MARKER_DELAY_MS_MAX)) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private boolean canTear(long untilMs) {
-        return untilMs > 0 && untilMs < begunMs() && spans.size() > 1;
-    }
-
     /// Returns the commit markers whose transactions the time limit would tear.
+    ///
+    /// @throws BackupException if that cannot be told of a marker
     List<TransactionSplit.Marker> tornCommits(long untilMs) throws IOException {
-        if (!canTear(untilMs)) {
+        if (untilMs <= 0 || untilMs >= begunMs() || spans.size() == 1) {
             return List.of();
         }
-        long earliestMs = untilMs - TransactionSplit.MARKER_DELAY_MS_MAX;
-        long sinceMs = Long.MAX_VALUE;
+        // No marker is dated before its decision, so no later transaction has a restored one.
+        long latestMs = untilMs;
+        var partitions = new ArrayList<CommitMarkers>();
         for (var span : spans) {
-            if (span.mayLackMarkers()) {
-                sinceMs = earliestMs;
-            } else if (span.reachesLimit()) {
-                // The other markers of a transaction follow its records in this partition.
-                for (var marker : span.commitsSince(untilMs - LOOKBACK_MS)) {
-                    if (!marker.isRestored()) {
-                        sinceMs = Math.min(sinceMs, Math.min(untilMs, marker.recordsMs()));
-                    }
+            partitions.add(span.commitMarkers());
+            if (span.isExtended()) {
+                for (var marker : partitions.getLast().restoredSince(untilMs + 1)) {
+                    latestMs = Math.max(latestMs, marker.timeMs());
                 }
             }
         }
-        var commits = new ArrayList<TransactionSplit.Marker>();
-        for (var span : sinceMs == Long.MAX_VALUE ? List.<LogSpan>of() : spans) {
-            commits.addAll(span.commitsSince(Math.max(earliestMs, sinceMs - LOOKBACK_MS)));
+        var omitted = new ArrayList<TransactionSplit.Marker>();
+        for (var partition : partitions) {
+            omitted.addAll(partition.omittedUntil(latestMs + TransactionSplit.CLOCK_SKEW_MS));
         }
-        return List.copyOf(TransactionSplit.torn(commits));
+        var firstMs = omitted.stream().mapToLong(TransactionSplit.Marker::decidedMs).min();
+        if (firstMs.isEmpty()) {
+            return List.of();
+        }
+        var producers = omitted.stream().map(TransactionSplit.Marker::producerId).collect(toSet());
+        var restored = new ArrayList<TransactionSplit.Marker>();
+        for (var partition : partitions) {
+            partition.restoredSince(firstMs.getAsLong() - TransactionSplit.CLOCK_SKEW_MS).stream()
+                    .filter(marker -> producers.contains(marker.producerId()))
+                    .forEach(restored::add);
+        }
+        return TransactionSplit.torn(topic.name(), restored, omitted);
     }
 }

@@ -1,102 +1,117 @@
 package io.moldau.broker.backup.restore;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import io.moldau.broker.backup.format.BackupException;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.NullMarked;
 
 /// Finds the commit markers that a time limit separates from other markers of their transaction.
 /// The restore replaces them with abort markers, so that the transaction is aborted everywhere.
 ///
-/// With KIP-890 each transaction has an epoch of its own. The transactions of an older producer
-/// share one, and are told apart by time: all records of a transaction precede all of its markers,
-/// and its markers are closer to each other than to those of its neighbors.
+/// Markers are matched only by an [Identity]. Times can prove that two markers belong to different
+/// transactions, but never that they belong to the same one.
+@NullMarked
 final class TransactionSplit {
-    /// How much later than another marker of its transaction a marker is looked for.
-    static final long MARKER_DELAY_MS_MAX = 300_000;
+    /// How much the clocks of the brokers may differ, where a marker has no time of the decision.
+    static final long CLOCK_SKEW_MS = 60_000;
 
-    private static final long CLOCK_SKEW_MS = 10;
+    /// What the markers of a transaction have in common, and those of no other one.
+    enum Identity {
+        /// The marker's epoch, and the time of the quorum's decision.
+        DECISION,
 
-    /// @param recordsMs the timestamp of the transaction's last batch in the partition; -1 if it is
-    ///   unknown or after the marker's
-    /// @param hasOwnEpoch true if the marker has another epoch than the records
-    /// @param isRestored true if the marker precedes the end of its partition
+        /// The marker's epoch, which follows that of the records (KIP-890).
+        EPOCH,
+
+        /// Nothing. The marker has the epoch of its records, and replaces a lost one or was written
+        /// by Kafka or below feature level 20.
+        NONE
+    }
+
+    /// @param decidedMs the transaction was not committed before this time; with
+    ///   [Identity#DECISION], exactly then
     record Marker(
             int partition,
+            long offset,
             long producerId,
             short epoch,
-            long offset,
             long timeMs,
-            long recordsMs,
-            boolean hasOwnEpoch,
-            boolean isRestored) {}
+            Identity identity,
+            long decidedMs) {
 
-    private record Producer(long id, short epoch) {}
+        private Transaction transaction() {
+            return new Transaction(
+                    producerId, epoch, identity, identity == Identity.DECISION ? decidedMs : -1);
+        }
+
+        /// Returns those that may have written the transaction's records.
+        private List<Producer> producers() {
+            var same = new Producer(producerId, epoch);
+            var previous = new Producer(producerId, epoch - 1);
+            return switch (identity) {
+                case DECISION -> List.of(same, previous);
+                case EPOCH -> List.of(previous);
+                case NONE -> List.of(same);
+            };
+        }
+    }
+
+    private record Transaction(long producerId, short epoch, Identity identity, long decidedMs) {}
+
+    private record Producer(long id, int epoch) {}
+
+    private record Origin(int partition, Identity identity) {}
 
     private TransactionSplit() {}
 
-    /// @param commits those of each partition are in order
-    static Set<Marker> torn(List<Marker> commits) {
-        var byProducer = new LinkedHashMap<Producer, Map<Integer, List<Marker>>>();
-        for (var marker : commits) {
-            byProducer
-                    .computeIfAbsent(
-                            new Producer(marker.producerId(), marker.epoch()), _ -> new TreeMap<>())
-                    .computeIfAbsent(marker.partition(), _ -> new ArrayList<>())
-                    .add(marker);
-        }
-        var torn = new LinkedHashSet<Marker>();
-        byProducer.values().forEach(partitions -> addTorn(partitions, torn));
-        return torn;
-    }
-
-    private static void addTorn(Map<Integer, List<Marker>> partitions, Set<Marker> torn) {
-        var aborted = new ArrayDeque<Marker>();
-        for (var markers : partitions.values()) {
-            // The markers of a producer's later transactions follow this one in every partition.
-            markers.stream().filter(each -> !each.isRestored()).limit(64).forEach(aborted::add);
-        }
-        while (!aborted.isEmpty()) {
-            var marker = aborted.removeFirst();
-            var own = partitions.get(marker.partition());
-            int index = own.lastIndexOf(marker);
-            var neighbors = own.subList(Math.max(0, index - 1), Math.min(own.size(), index + 2));
-            for (var others : partitions.values()) {
-                others.stream()
-                        .filter(other -> other.isRestored() && belongsTo(other, marker, neighbors))
-                        .min(likenessTo(marker))
-                        .filter(torn::add)
-                        .ifPresent(aborted::add);
+    /// Returns the restored markers whose transactions have an omitted one.
+    ///
+    /// @throws BackupException if that cannot be told of one of them
+    static List<Marker> torn(String topic, List<Marker> restored, List<Marker> omitted)
+            throws BackupException {
+        var incomplete = new HashSet<Transaction>();
+        var earliest = new HashMap<Producer, Map<Origin, Marker>>();
+        BinaryOperator<Marker> earlier = (a, b) -> a.decidedMs() <= b.decidedMs() ? a : b;
+        for (var marker : omitted) {
+            if (marker.identity() != Identity.NONE) {
+                incomplete.add(marker.transaction());
+            }
+            for (var producer : marker.producers()) {
+                earliest.computeIfAbsent(producer, _ -> new HashMap<>())
+                        .merge(new Origin(marker.partition(), marker.identity()), marker, earlier);
             }
         }
-    }
-
-    /// Returns true if `other` may be of the transaction of `marker`, and fits no neighbor better.
-    private static boolean belongsTo(Marker other, Marker marker, Collection<Marker> neighbors) {
-        if (other.partition() == marker.partition() || !overlap(other, marker, CLOCK_SKEW_MS)) {
-            return false;
+        for (var marker : restored) {
+            for (var producer : marker.producers()) {
+                for (var other : earliest.getOrDefault(producer, Map.of()).values()) {
+                    if (isUndecidable(marker, other)) {
+                        throw undecidable(topic, marker, other);
+                    }
+                }
+            }
         }
-        return neighbors.stream()
-                .filter(neighbor -> overlap(other, neighbor, CLOCK_SKEW_MS))
-                .noneMatch(neighbor -> likenessTo(other).compare(neighbor, marker) < 0);
+        return restored.stream().filter(each -> incomplete.contains(each.transaction())).toList();
     }
 
-    /// Sorts the marker first that is most likely of the same transaction.
-    private static Comparator<Marker> likenessTo(Marker marker) {
-        return Comparator.comparing((Marker other) -> !overlap(marker, other, 0))
-                .thenComparingLong(other -> Math.abs(other.timeMs() - marker.timeMs()));
+    private static boolean isUndecidable(Marker restored, Marker omitted) {
+        return (restored.identity() == Identity.NONE || restored.identity() != omitted.identity())
+                && restored.partition() != omitted.partition()
+                && restored.timeMs() + CLOCK_SKEW_MS >= omitted.decidedMs();
     }
 
-    /// Returns true if the two can be of one transaction.
-    private static boolean overlap(Marker a, Marker b, long skewMs) {
-        return a.hasOwnEpoch()
-                || b.hasOwnEpoch()
-                || (a.recordsMs() <= b.timeMs() + skewMs && b.recordsMs() <= a.timeMs() + skewMs);
+    private static BackupException undecidable(String topic, Marker restored, Marker omitted) {
+        return new BackupException(
+                "A restore up to that time could have only a part of a transaction. Producer %s has committed before it at offset %s of %s-%s, and after it at offset %s of %s-%s, and these markers do not identify their transactions. Omit --until, or give a time at which that producer was not running."
+                        .formatted(
+                                restored.producerId(),
+                                restored.offset(),
+                                topic,
+                                restored.partition(),
+                                omitted.offset(),
+                                topic,
+                                omitted.partition()));
     }
 }

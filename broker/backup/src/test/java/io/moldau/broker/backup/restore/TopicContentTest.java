@@ -2,8 +2,11 @@ package io.moldau.broker.backup.restore;
 
 import static io.moldau.broker.backup.create.BackupFixture.append;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.moldau.broker.backup.create.BackupFixture;
+import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.restore.TransactionSplit.Marker;
 import io.moldau.log.LogConfig;
@@ -16,9 +19,12 @@ import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.CommittedTransaction;
 import io.moldau.proto.backup.LogBackup;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A backup without recorded times stands for one of an earlier release.
@@ -51,7 +58,9 @@ class TopicContentTest {
 
     private LogBackup.Builder upload(PartitionLog log, boolean hasTimes) throws IOException {
         var backup = fixture.upload(log, null, log == left ? 0 : 1).toBuilder();
-        return hasTimes ? backup : backup.clearFirstTimestampMs().clearMaxTimestampsMs();
+        return hasTimes
+                ? backup
+                : backup.clearFirstTimestampMs().clearMaxTimestampsMs().clearFirstCommitsMs();
     }
 
     private TopicContent until(long untilMs, LogBackup.Builder... logs) throws IOException {
@@ -84,7 +93,14 @@ class TopicContentTest {
     }
 
     private static void commit(PartitionLog log, int epoch, long timeMs) {
-        log.appendMarker(new TxnEndMarker(1, (short) epoch, 0, true), BackupFixture.EPOCH, timeMs);
+        commit(log, epoch, 0, timeMs);
+    }
+
+    private static void commit(PartitionLog log, int epoch, long decidedMs, long timeMs) {
+        log.appendMarker(
+                new TxnEndMarker(1, (short) epoch, 0, true, decidedMs),
+                BackupFixture.EPOCH,
+                timeMs);
     }
 
     @ParameterizedTest
@@ -116,41 +132,89 @@ class TopicContentTest {
                                 .containsEntry(piece.getEndOffset(), 999 + piece.getEndOffset()));
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 30000, true", "1, 30000, false", "0, 40000, false"})
-    void aMatchOfMarkersThatCanFailIsReported(int markerEpoch, long untilMs, boolean isUncertain)
-            throws IOException {
-        write(left, 0, 10_000);
-        write(right, 0, 10_000);
-        commit(left, markerEpoch, 10_010);
-        commit(right, markerEpoch, 40_000);
-
-        var content = until(untilMs, upload(left, true), upload(right, true));
-
-        assertThat(content.mayMissTornCommits(untilMs)).isEqualTo(isUncertain);
-    }
-
     @Test
-    void aTransactionThatIsOlderThanTheSearchIsReported() throws IOException {
-        begunMs = 1_000_000;
+    void markersThatAreHoursApartAreMatched() throws IOException {
+        begunMs = 20_000_000;
         write(left, 0, 10_000);
         write(right, 0, 10_000);
         commit(left, 1, 10_010);
-        commit(right, 1, 400_000);
+        append(right, 500, 500);
+        commit(right, 1, 15_000_000);
 
-        assertThat(
-                        until(350_000, upload(left, true), upload(right, true))
-                                .mayMissTornCommits(350_000))
-                .isTrue();
+        assertThat(until(9_000_000, upload(left, true), upload(right, true)).tornCommits(9_000_000))
+                .extracting(Marker::partition)
+                .containsExactly(0);
+    }
+
+    /// The right marker ends the first or the second transaction of the left partition.
+    @Test
+    void markersThatCannotBeMatchedAreRejected() throws IOException {
+        write(left, 0, 1_000);
+        write(right, 0, 1_000);
+        commit(left, 0, 10_010);
+        write(left, 1, 1_000);
+        commit(right, 0, 40_000);
+        commit(left, 0, 40_010);
+        var content = until(30_000, upload(left, true), upload(right, true));
+
+        assertThatThrownBy(() -> content.tornCommits(30_000))
+                .hasMessageContainingAll("offset 1 of orders-0", "offset 1 of orders-1", "--until");
+    }
+
+    @Test
+    void theDecisionTellsTheTransactionsOfOneEpochApart() throws IOException {
+        write(left, 0, 1_000);
+        write(right, 0, 1_000);
+        commit(left, 0, 10_000, 10_000);
+        commit(right, 0, 10_000, 10_005);
+        write(left, 1, 1_000);
+        write(right, 1, 1_000);
+        commit(left, 0, 10_006, 10_006);
+        commit(right, 0, 10_006, 40_000);
+        write(left, 2, 1_000);
+        commit(left, 0, 40_001, 40_001);
+
+        assertThat(until(30_000, upload(left, true), upload(right, true)).tornCommits(30_000))
+                .extracting(Marker::partition, Marker::offset)
+                .containsExactly(tuple(0, 3L));
+    }
+
+    @Test
+    void oldMarkersAroundALongPauseAreRestored() throws IOException {
+        begunMs = 20_000_000;
+        for (var log : List.of(left, right)) {
+            write(log, 0, 10_000);
+            commit(log, 0, 10_010);
+            write(log, 1, 9_000_000);
+            commit(log, 0, 9_000_010);
+        }
+
+        assertThat(until(30_000, upload(left, false), upload(right, false)).tornCommits(30_000))
+                .isEmpty();
+    }
+
+    @Test
+    void laterPiecesWithoutEarlierCommitsAreNotRead() throws IOException {
+        begunMs = 20_000_000;
+        append(left, 500, 500);
+        write(left, 0, 9_000_000);
+        commit(left, 0, 9_000_000, 9_000_000);
+        var backup = fixture.upload(left, fixture.upload(left, null));
+        var key = fixture.store.keys().piece(backup, backup.getPiecesList().getLast());
+        Files.delete(root.resolve("store").resolve(key));
+
+        assertThat(until(1_010, backup.toBuilder(), upload(right, true)).tornCommits(1_010))
+                .isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void aCommitThatTheLimitSeparatesFromAnotherIsTorn(int markerEpoch) throws IOException {
+    @CsvSource({"0, 10000", "1, 10000", "1, 0"})
+    void aCommitThatTheLimitSeparatesFromAnotherIsTorn(int markerEpoch, long decidedMs)
+            throws IOException {
         write(left, 0, 10_000);
         write(right, 0, 10_000);
-        commit(left, markerEpoch, 10_010);
-        commit(right, markerEpoch, 40_000);
+        commit(left, markerEpoch, decidedMs, 10_010);
+        commit(right, markerEpoch, decidedMs, 40_000);
 
         for (boolean hasTimes : List.of(true, false)) {
             var content = until(30_000, upload(left, hasTimes), upload(right, hasTimes));
@@ -167,14 +231,110 @@ class TopicContentTest {
     void aCommitWhoseOtherMarkerTheBackupLacksIsTorn() throws IOException {
         write(left, 0, 10_000);
         write(right, 0, 10_000);
-        commit(left, 0, 10_010);
+        commit(left, 0, 10_005, 10_010);
         var pending =
                 upload(right, true)
-                        .addCommitted(CommittedTransaction.newBuilder().setProducerId(1));
+                        .addCommitted(
+                                CommittedTransaction.newBuilder()
+                                        .setProducerId(1)
+                                        .setDecidedMs(10_005));
 
         assertThat(until(30_000, upload(left, true), pending).tornCommits(30_000))
                 .extracting(Marker::partition)
                 .containsExactly(0);
+    }
+
+    enum Markers {
+        DECIDED,
+        DECIDED_WITH_EPOCHS,
+        OLD_WITH_EPOCHS,
+        OLD,
+        SOME_REPLACED
+    }
+
+    /// Markers are delayed by up to hours, and records are dated in the past or the future. The
+    /// clocks of the coordinator and the leaders differ, by more if the markers have the decision.
+    @ParameterizedTest
+    @EnumSource
+    void eachTransactionIsRestoredEverywhereOrNowhere(Markers kind) throws IOException {
+        var random = new Random(kind.name().hashCode());
+        var logs = List.of(left, right, fixture.log(LogConfig.defaults()));
+        boolean hasEpochs = kind.name().endsWith("EPOCHS");
+        boolean isOld = kind.name().startsWith("OLD");
+        int skewMs = kind.name().startsWith("DECIDED") ? 600_000 : 20_000;
+        long[] clocksMs = random.longs(logs.size(), -skewMs, skewMs).toArray();
+        int[] sequences = new int[logs.size()];
+        var transactions = new ArrayList<Map<Integer, Long>>();
+        var limitsMs = new ArrayList<Long>();
+        long nowMs = 10_000_000;
+        for (int i = 0; i < 150; i++) {
+            long decidedMs = nowMs + 1;
+            var offsets = new TreeMap<Integer, Long>();
+            for (int partition = 0; partition < logs.size(); partition++) {
+                if (random.nextInt(3) > 0) {
+                    var log = logs.get(partition);
+                    append(
+                            log,
+                            TestBatches.batch()
+                                    .producer(
+                                            1,
+                                            hasEpochs ? i : 0,
+                                            hasEpochs ? 0 : sequences[partition]++)
+                                    .transactional()
+                                    .record(
+                                            decidedMs + random.nextInt(-9_000_000, 1_000_000),
+                                            "k",
+                                            "v"));
+                    long writtenMs =
+                            decidedMs + random.nextInt(random.nextInt(8) == 0 ? 9_000_000 : 5);
+                    boolean isReplaced = kind == Markers.SOME_REPLACED && random.nextInt(20) == 0;
+                    offsets.put(partition, log.logEndOffset());
+                    commit(
+                            log,
+                            hasEpochs ? i + 1 : 0,
+                            isOld || isReplaced ? 0 : decidedMs,
+                            writtenMs + clocksMs[partition]);
+                    limitsMs.add(writtenMs + clocksMs[partition] - random.nextInt(2));
+                    nowMs = Math.max(nowMs, writtenMs);
+                }
+            }
+            transactions.add(offsets);
+        }
+        begunMs = Long.MAX_VALUE / 2;
+        var backups = new LogBackup.Builder[logs.size()];
+        for (int i = 0; i < backups.length; i++) {
+            backups[i] = fixture.upload(logs.get(i), null, i).toBuilder();
+        }
+
+        int tornCount = 0;
+        int rejections = 0;
+        for (int i = 0; i < limitsMs.size(); i += 3) {
+            var content = until(limitsMs.get(i), backups);
+            try {
+                var torn = content.tornCommits(limitsMs.get(i));
+                transactions.forEach(offsets -> assertWhole(content, torn, offsets));
+                tornCount += torn.size();
+            } catch (BackupException _) {
+                rejections++;
+            }
+        }
+
+        assertThat(tornCount > 0).isEqualTo(kind != Markers.OLD);
+        assertThat(rejections > 0).isEqualTo(kind == Markers.OLD || kind == Markers.SOME_REPLACED);
+    }
+
+    /// Also asserts that a transaction is not aborted if all of its markers are restored.
+    ///
+    /// @param offsets those of the transaction's markers, by partition
+    private static void assertWhole(
+            TopicContent content, List<Marker> torn, Map<Integer, Long> offsets) {
+        var restored = new TreeMap<>(offsets);
+        restored.entrySet()
+                .removeIf(
+                        each -> each.getValue() >= content.spans().get(each.getKey()).endOffset());
+        var committed = new TreeMap<>(restored);
+        torn.forEach(marker -> committed.remove(marker.partition(), marker.offset()));
+        assertThat(committed).isEqualTo(restored.equals(offsets) ? offsets : Map.of());
     }
 
     @Test

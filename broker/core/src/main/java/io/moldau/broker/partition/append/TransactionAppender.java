@@ -276,7 +276,7 @@ public final class TransactionAppender {
                         .log("replacing a lost transaction marker");
                 var _ =
                         replica.appendMarker(
-                                marker(producer, producer.epoch(), lost == LostMarker.COMMIT));
+                                marker(producer, producer.epoch(), lost == LostMarker.COMMIT, 0));
                 restored++;
             }
         }
@@ -316,7 +316,7 @@ public final class TransactionAppender {
         }
         // All markers had been written, so this one was lost.
         boolean isCommit = transactions.hasCommittedWithEpochBump(previous);
-        var _ = replica.appendMarker(marker(previous, previous.epoch(), isCommit));
+        var _ = replica.appendMarker(marker(previous, previous.epoch(), isCommit, 0));
     }
 
     /// Writes the marker of an ended transaction, unless the log shows that it has one.
@@ -340,7 +340,8 @@ public final class TransactionAppender {
                         new ProducerEpoch(producer.producerId(), decided.markerEpoch()), 0, false);
             }
         }
-        return replica.appendMarker(marker(producer, decided.markerEpoch(), decided.isCommit()));
+        return replica.appendMarker(
+                marker(producer, decided.markerEpoch(), decided.isCommit(), decided.decidedMs()));
     }
 
     /// As in Kafka, every partition of a transaction gets a marker. A marker that keeps the epoch
@@ -360,10 +361,15 @@ public final class TransactionAppender {
 
     /// A log that came from Kafka has markers with higher coordinator epochs, which would fence a
     /// marker with [#COORDINATOR_EPOCH].
-    private TxnEndMarker marker(ProducerEpoch producer, short epoch, boolean isCommit) {
+    private TxnEndMarker marker(
+            ProducerEpoch producer, short epoch, boolean isCommit, long decidedMs) {
         int last =
                 replica.logHandle().log().transactions().coordinatorEpochOf(producer.producerId());
         return new TxnEndMarker(
-                producer.producerId(), epoch, Math.max(COORDINATOR_EPOCH, last), isCommit);
+                producer.producerId(),
+                epoch,
+                Math.max(COORDINATOR_EPOCH, last),
+                isCommit,
+                decidedMs);
     }
 }
