@@ -190,7 +190,7 @@ public final class SimTransactionalProducer {
             lateRequestChecker.onBegin(transaction, current);
         }
         batchesLeft = 1 + random.below(BATCHES_MAX);
-        commitsOffsets = offsetRandom.chance(0.4);
+        commitsOffsets = offsetRandom.chance(keepsEpoch ? 0.7 : 0.4);
         commitsSharedOffsets = competingCommitter.isActive() && offsetRandom.chance(0.4);
         sender.scheduleStep(this::send);
     }
@@ -222,6 +222,7 @@ public final class SimTransactionalProducer {
             Runnable onAdded =
                     () -> {
                         addedGroups.add(group);
+                        sender.deliverDelayed();
                         retry.run();
                     };
             sendToCoordinator(
@@ -467,6 +468,7 @@ public final class SimTransactionalProducer {
         Runnable onAdded =
                 () -> {
                     addedPartitions.add(partition);
+                    sender.deliverDelayed();
                     append.run();
                 };
         sendToCoordinator(

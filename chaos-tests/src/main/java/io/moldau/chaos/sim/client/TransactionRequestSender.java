@@ -7,7 +7,9 @@ import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.PartitionImage;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +26,7 @@ final class TransactionRequestSender {
     private int attempt;
     private int transactionCoordinator = 1;
 
+    private final List<Runnable> delayed = new ArrayList<>();
     private long connections;
     private Map.Entry<Endpoint, ProducerConnection> awaited =
             Map.entry(Endpoint.of(0), new ProducerConnection(0));
@@ -125,6 +128,15 @@ final class TransactionRequestSender {
         idle.put(awaited.getKey(), awaited.getValue());
     }
 
+    /// Lets some delayed requests arrive now.
+    void deliverDelayed() {
+        for (var request : delayed) {
+            if (random.chance(0.5)) {
+                cluster.schedule(0, () -> deliver(request));
+            }
+        }
+    }
+
     /// Delivers a request, unless the network drops it. A producer that keeps its epoch relies on
     /// its connections, which can delay a request but never repeat it.
     void transmit(int nodeId, Consumer<SimTransactionApis> request) {
@@ -135,11 +147,20 @@ final class TransactionRequestSender {
         Runnable onArrival =
                 () -> node.deliverToBroker(broker -> request.accept(broker.transactions()));
         boolean isLate = cluster.network().shouldInject(SimFault.DUPLICATE, 0.15);
-        if (!isLate || !keepsEpoch) {
-            cluster.schedule(cluster.network().delayMs(), onArrival);
+        if (isLate && keepsEpoch) {
+            delayed.add(onArrival);
+            cluster.schedule(random.between(1, 3_000), () -> deliver(onArrival));
+            return;
         }
+        cluster.schedule(cluster.network().delayMs(), onArrival);
         if (isLate) {
             cluster.schedule(random.between(1, 1_500), onArrival);
+        }
+    }
+
+    private void deliver(Runnable request) {
+        if (delayed.remove(request)) {
+            request.run();
         }
     }
 

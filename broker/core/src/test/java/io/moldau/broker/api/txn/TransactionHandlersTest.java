@@ -291,6 +291,18 @@ class TransactionHandlersTest {
     }
 
     @Test
+    void lateOffsetsOfAnAbortedTransactionDoNotJoinTheNext() {
+        var producer = afterAbort(1);
+        fixture.transactions
+                .addToTransaction(ID, producer, List.of(), List.of("g"), REQUEST)
+                .join();
+
+        assertThat(commitOffset(3, producer, 7, -1)).isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
+
+        assertThat(fixture.store.image().transactions().get(ID).pendingCommits("g")).isEmpty();
+    }
+
+    @Test
     void afterAnAbortAProducerRepeatsOnlyOneBatch() {
         var producer = afterAbort(1);
 
