@@ -64,6 +64,16 @@ final class ClientConnections implements AutoCloseable {
         }
     }
 
+    /// Closes the client's connections to the same node as other users.
+    void disconnectOthers(Key key) {
+        List.copyOf(open.keySet()).stream()
+                .filter(other ->
+                        !other.equals(key)
+                                && other.client().equals(key.client())
+                                && other.node() == key.node())
+                .forEach(this::disconnect);
+    }
+
     /// Closes the authenticated connections, so that the next requests use the current credentials.
     void disconnectUsers() {
         List.copyOf(open.keySet()).stream()

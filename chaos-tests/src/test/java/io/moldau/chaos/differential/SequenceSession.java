@@ -156,6 +156,9 @@ final class SequenceSession implements AutoCloseable {
         facts.addBefore(step, request);
         facts.add("(ended epoch)", transactions.repeatsEnd(request));
         transactions.beforeSending(request);
+        if (requestFields.keySet().stream().anyMatch(field -> field.endsWith("transactional_id"))) {
+            connections.disconnectOthers(key); // A producer never returns to an older connection.
+        }
         var response = sendWithRetries(step, key, request, body);
         boolean succeeded = response.containsValue(Errors.NONE.name());
         if (succeeded

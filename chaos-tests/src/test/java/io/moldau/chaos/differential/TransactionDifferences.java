@@ -85,6 +85,15 @@ final class TransactionDifferences {
                                 "NONE",
                                 "PRODUCER_FENCED")
                         .thenDiverges(),
+                safer(
+                                "After an abort in transaction version 1, a batch with the sequence of an earlier transaction's batch is rejected. Kafka acknowledges it as a duplicate, although librdkafka has given that sequence to other records.")
+                        .rule("Produce", "^v([3-9]|1[01]) ", ERROR, "NONE", "UNKNOWN_PRODUCER_ID")
+                        .thenDiverges(),
+                safer(
+                                "A delayed request of transaction version 1 does not apply to a later transaction. Its connection is closed if the producer has a newer one, and after an abort or a change of the coordinator, the first request gets a retriable error.")
+                        .withoutRule("Produce"),
+                byDesign("A commit marker has the record header `decided`, and is 17 bytes longer.")
+                        .withoutRule("Fetch"),
                 byDesign(
                                 "A deleted topic is removed from open transactions, so a new topic with its name gets no marker.")
                         .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING)

@@ -70,7 +70,9 @@ public record RequestContext(
 
     /// See [ProducerRequest#parts()].
     public ProducerRequest producerRequest(Supplier<List<?>> parts) {
-        return new ProducerRequest(connection.number(), connection::close, parts);
+        // KafkaJS, which does not name its software, gives up or moves records to other partitions.
+        boolean retries = !connection.clientSoftwareName().equals("unknown");
+        return new ProducerRequest(connection.number(), connection::close, retries, parts);
     }
 
     /// See [ClientConnection#principal()].

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 ///   one is closed.
 /// - Otherwise it has repeated the request at another coordinator, or has aborted the transaction.
 ///   Both end a [Period]. In the next one, a request is admitted only after the client has answered
-///   a retriable error by repeating it on the same connection.
+///   a retriable error by repeating it on the same connection. A client that is not known to retry
+///   is exempt.
 ///
 /// Thread-safe.
 @NullMarked
@@ -54,11 +55,12 @@ final class LateRequestFence {
     <T> T atTransactionCoordinator(
             ClusterImage image,
             int roleEpoch,
+            String transactionalId,
             ProducerEpoch producer,
             ProducerRequest request,
             Supplier<T> submit,
             Supplier<T> reject) {
-        if (isFenced(producer, image)) {
+        if (isRejectedByQuorum(transactionalId, producer, image)) {
             return submit.get();
         }
         var entry = entryOf(new Key(producer, Destination.TRANSACTION_COORDINATOR, 0));
@@ -79,9 +81,12 @@ final class LateRequestFence {
                         .map(CoordinatorPartition::partition)
                         .orElse(0);
         var period = new Period(role.epoch(), commit.aborts());
-        return isFenced(producer, image)
+        // The image may lack the end of the first transaction, whose offsets another node has
+        // taken.
+        boolean isFirst = role.epoch() <= 0 && isFirst(producer, image);
+        return isRejectedByQuorum(commit.transactionalId(), producer, image)
                 || entryOf(new Key(producer, Destination.GROUP_COORDINATOR, partition))
-                        .admits(request, period, isFirst(producer, image));
+                        .admits(request, period, isFirst);
     }
 
     /// Until the first abort, a late batch is a copy of one in the log, which its sequence reveals.
@@ -92,9 +97,12 @@ final class LateRequestFence {
                         .admits(request, new Period(0, aborts), false);
     }
 
-    private static boolean isFenced(ProducerEpoch producer, ClusterImage image) {
+    private static boolean isRejectedByQuorum(
+            String transactionalId, ProducerEpoch producer, ClusterImage image) {
         var current = image.transactions().byProducerId(producer.producerId());
-        return current != null && current.producer().epoch() > producer.epoch();
+        return current != null
+                && (current.producer().epoch() > producer.epoch()
+                        || !current.transactionalId().equals(transactionalId));
     }
 
     /// Returns true if the producer has ended no transaction in its epoch.
@@ -144,7 +152,7 @@ final class LateRequestFence {
             }
             period = current;
             newestConnection = request.connection();
-            if (rejected != null && rejected.areRepeatedBy(request)) {
+            if (rejected != null && (!request.retries() || rejected.areRepeatedBy(request))) {
                 rejected = null;
             }
             return rejected == null;

@@ -238,12 +238,14 @@ public final class TransactionCoordinator implements ImageListener {
     /// Submits the command of a producer that keeps its epoch, unless its request may be late.
     private CompletableFuture<Outcome> submitUnlessLate(
             Role.TransactionCoordinator role,
+            String transactionalId,
             ProducerEpoch producer,
             ProducerRequest request,
             MetadataCommand command) {
         return lateRequests.atTransactionCoordinator(
                 metadata.image(),
                 role.epoch(),
+                transactionalId,
                 producer,
                 request,
                 () -> submit(role, command),
@@ -294,6 +296,7 @@ public final class TransactionCoordinator implements ImageListener {
                                 .thenCompose(_ ->
                                         submitUnlessLate(
                                                 role,
+                                                transactionalId,
                                                 producer,
                                                 request,
                                                 new AddPartitionsToTxn(
@@ -387,7 +390,7 @@ public final class TransactionCoordinator implements ImageListener {
                                     transactionalId, producer, isCommit, bumpEpoch, clock.wallMs());
                     return bumpEpoch
                             ? submit(role, end)
-                            : submitUnlessLate(role, producer, request, end);
+                            : submitUnlessLate(role, transactionalId, producer, request, end);
                 });
     }
 

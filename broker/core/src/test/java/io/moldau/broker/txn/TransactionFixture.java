@@ -30,7 +30,7 @@ public final class TransactionFixture implements AutoCloseable {
 
     /// A request on a producer's only connection.
     public static final ProducerRequest REQUEST =
-            new ProducerRequest(0, () -> {}, () -> List.of(0));
+            new ProducerRequest(0, () -> {}, true, () -> List.of(0));
 
     private static final String CLUSTER = "transactions";
 

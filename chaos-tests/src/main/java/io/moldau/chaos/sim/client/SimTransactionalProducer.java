@@ -53,6 +53,7 @@ public final class SimTransactionalProducer {
                     Errors.INVALID_PRODUCER_ID_MAPPING,
                     Errors.INVALID_TXN_STATE,
                     Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                    Errors.UNKNOWN_PRODUCER_ID,
                     Errors.PRODUCER_FENCED);
 
     /// The errors of [#FATAL] after which a producer that keeps its epoch aborts instead.
@@ -60,7 +61,8 @@ public final class SimTransactionalProducer {
             EnumSet.of(
                     Errors.INVALID_PRODUCER_EPOCH,
                     Errors.INVALID_TXN_STATE,
-                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                    Errors.UNKNOWN_PRODUCER_ID);
 
     private final int id;
     private final boolean keepsEpoch;

@@ -35,6 +35,11 @@ record OpenConnection(DelayedRequest.Scheduler scheduler, long number, Runnable 
     }
 
     @Override
+    public String clientSoftwareName() {
+        return "simulated";
+    }
+
+    @Override
     public Runnable schedule(long delayMs, Runnable task) {
         return scheduler.schedule(delayMs, task);
     }

@@ -123,7 +123,7 @@ public final class SimTransactionApis {
 
     private ProducerRequest requestOn(ProducerConnection connection, Object part) {
         var accepted = accept(connection);
-        return new ProducerRequest(accepted.number(), accepted::close, () -> List.of(part));
+        return new ProducerRequest(accepted.number(), accepted::close, true, () -> List.of(part));
     }
 
     void onPublished(ClusterImage before, ClusterImage after) {

@@ -90,8 +90,15 @@ public record TxnOffsetCommitHandler(
                         -1,
                         commits.valid(),
                         MetadataCommand.ANY_COORDINATOR);
+        boolean addsGroup = context.apiVersion() >= IMPLICIT_ADD_VERSION;
         var committed =
-                commit(context, request, offsets, context.apiVersion() >= IMPLICIT_ADD_VERSION)
+                commit(context, request, offsets, addsGroup)
+                        // The quorum knew of a later abort, which this node has now applied too.
+                        .thenCompose(outcome ->
+                                TransactionErrors.of(outcome) == Errors.COORDINATOR_LOAD_IN_PROGRESS
+                                                && !context.producerRequest().retries()
+                                        ? commit(context, request, offsets, addsGroup)
+                                        : CompletableFuture.completedFuture(outcome))
                         .thenCompose(outcome ->
                                 TransactionErrors.of(outcome) == Errors.INVALID_TXN_STATE
                                                 && includesPartitionOfGroup(request)

@@ -100,13 +100,30 @@ public final class TransactionAppender {
         }
         short openEpoch = log.openEpochOf(producer.producerId());
         if (openEpoch >= 0 && openEpoch == producer.epoch()) {
-            return replica.append(records, options.prepared(), AppendMode.TRANSACTION);
+            return appendInTransaction(records, producer, options);
         }
         var result = appendFirst(records, producer, openEpoch, options);
         if (!(result instanceof AppendResult.Rejected)) {
             firstSequences.remove(producer);
         } else if (!log.hasBatchesOf(producer.producerId())) {
             onRejected(producer, sequenceOf(records), options.transactionV2());
+        }
+        return result;
+    }
+
+    /// After an abort, librdkafka gives the sequence of an unacknowledged batch to other records.
+    /// They are no duplicate of that batch. This error makes it abort and request a new epoch.
+    private AppendResult appendInTransaction(
+            ByteBuffer records, ProducerEpoch producer, AppendOptions options) {
+        var result = replica.append(records, options.prepared(), AppendMode.TRANSACTION);
+        if (options.aborts() > 0 && result instanceof AppendResult.Duplicate duplicate) {
+            var state = replica.logHandle().log().transactions().viewOf(producer.producerId());
+            long first = state == null ? -1 : state.currentTxnStartOffset();
+            if (first < 0 || duplicate.baseOffset() < first) {
+                return AppendResult.Rejected.of(
+                        Errors.UNKNOWN_PRODUCER_ID,
+                        "a batch of an earlier transaction has the same sequence");
+            }
         }
         return result;
     }
@@ -142,13 +159,13 @@ public final class TransactionAppender {
             if (skipsBatch && !replica.logHandle().log().transactions().hasBatchesOf(producerId)) {
                 return rejectSequenceGap(records, options);
             }
-            var result = replica.append(records, options.prepared(), AppendMode.TRANSACTION);
-            // The batch in the log belongs to an earlier transaction. After an abort, librdkafka
-            // gives the sequence of an unacknowledged batch to other records.
-            return result instanceof AppendResult.Duplicate && options.aborts() > 0
+            var result = appendInTransaction(records, producer, options);
+            // librdkafka would abort, although it only has to repeat the earlier batch first.
+            return options.aborts() > 0
+                            && hasError(result, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER)
+                            && !firstSequences.allows(producer, sequence)
                     ? AppendResult.Rejected.of(
-                            Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
-                            "a batch of an earlier transaction has the same sequence")
+                            Errors.NOT_ENOUGH_REPLICAS, "an earlier batch has to be sent again")
                     : result;
         }
         // The log rejects this batch. It validates the batch first, so that the producer of a
@@ -176,8 +193,11 @@ public final class TransactionAppender {
     }
 
     private static boolean isNotOpen(AppendResult result) {
-        return result instanceof AppendResult.Rejected rejected
-                && rejected.error() == Errors.INVALID_TXN_STATE;
+        return hasError(result, Errors.INVALID_TXN_STATE);
+    }
+
+    private static boolean hasError(AppendResult result, Errors error) {
+        return result instanceof AppendResult.Rejected rejected && rejected.error() == error;
     }
 
     /// Returns false if the log is known to have no open transaction, although its producer state

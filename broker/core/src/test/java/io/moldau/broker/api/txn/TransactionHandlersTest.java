@@ -315,7 +315,22 @@ class TransactionHandlersTest {
         var producer = afterAbort(1);
         send(EXPLICIT_ADD, producer, 0);
 
-        assertThat(send(EXPLICIT_ADD, producer, 0)).isEqualTo(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER);
+        assertThat(send(EXPLICIT_ADD, producer, 0)).isEqualTo(Errors.UNKNOWN_PRODUCER_ID);
+        assertThat(send(EXPLICIT_ADD, producer, 1)).isEqualTo(Errors.NONE);
+        assertThat(send(EXPLICIT_ADD, producer, 0)).isEqualTo(Errors.UNKNOWN_PRODUCER_ID);
+    }
+
+    @Test
+    void aBatchBehindOneThatHasToBeRepeatedIsRetriedToo() {
+        var producer = afterAbort(1);
+
+        assertThat(Stream.of(1, 2, 2, 1, 2).map(sequence -> send(EXPLICIT_ADD, producer, sequence)))
+                .containsExactly(
+                        Errors.NOT_ENOUGH_REPLICAS,
+                        Errors.NOT_ENOUGH_REPLICAS,
+                        Errors.NOT_ENOUGH_REPLICAS,
+                        Errors.NONE,
+                        Errors.NONE);
     }
 
     @Test
