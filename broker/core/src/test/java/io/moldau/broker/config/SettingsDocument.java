@@ -81,8 +81,8 @@ final class SettingsDocument {
             - `min.insync.replicas` and `unclean.leader.election.enable` are stored in the cluster's metadata and cannot
               be set for individual nodes. The first node's settings provide the initial values; change them with
               `moldau configs set`.
-            - A cluster that was bootstrapped with three or more nodes has other
-              [replication defaults](../concepts/replication.md) than the tables show.
+            - Unless they are set, `default.replication.factor` and `min.insync.replicas`
+              [follow the cluster's size](../concepts/replication.md#replication-defaults). The tables show their values for one node.
             """;
 
     private static final Pattern BOUND =

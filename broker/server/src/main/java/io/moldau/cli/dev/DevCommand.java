@@ -44,7 +44,6 @@ import picocli.CommandLine.Option;
         })
 public final class DevCommand extends MoldauCommand {
     private static final int NODES_MAX = ClusterSpec.NODES_MAX;
-    private static final int REPLICAS_MAX = 3;
     private static final int CLUSTER_PORT_OFFSET = 100;
     private static final int FIRST_ADMIN_PORT = 9644;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -291,7 +290,6 @@ public final class DevCommand extends MoldauCommand {
         var settings = new LinkedHashMap<String, String>();
         settings.put("node.id", Integer.toString(id));
         settings.put("cluster.listen", "127.0.0.1:" + clusterPort(id));
-        settings.put("default.replication.factor", Integer.toString(Math.min(count, REPLICAS_MAX)));
         settings.putAll(LocalStore.prepare(overrides, dataDirectory()));
         settings.putAll(admin.settingsOf(id));
         settings.putAll(registry.settingsOf(id));

@@ -12,6 +12,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.backup.Backups;
+import io.moldau.metadata.decision.ConfigDecisions;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.ImportDecisions;
 import io.moldau.metadata.decision.SchemaIdDecisions;
@@ -205,7 +206,7 @@ public final class RestoreDecisions {
         }
         var edit = new ImageEdit(image);
         command.entries().forEach(entry -> ImportDecisions.load(entry, image, edit));
-        return Decision.done(edit.build());
+        return Decision.done(ConfigDecisions.afterLoad(image, edit.build()));
     }
 
     static Decision publish(PublishTopics command, ClusterImage image) {

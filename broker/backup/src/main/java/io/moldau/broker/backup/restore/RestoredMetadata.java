@@ -1,6 +1,7 @@
 package io.moldau.broker.backup.restore;
 
 import io.moldau.broker.backup.format.StoredBackup;
+import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImportEntry;
@@ -86,7 +87,7 @@ final class RestoredMetadata {
             if (resource.type() != ConfigResource.Type.TOPIC
                     && (resource.type() != ConfigResource.Type.BROKER || resource.isDefault())) {
                 var merged = new TreeMap<>(target.configs(resource));
-                merged.putAll(source.configs(resource));
+                merged.putAll(ReplicationDefaults.restored(resource, source, target));
                 add(
                         new ImportEntry.Configs(resource, merged),
                         ENTRY_BYTES + merged.toString().length());
