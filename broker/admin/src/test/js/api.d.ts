@@ -94,7 +94,7 @@ declare namespace Api {
       response: TrashRetention;
     };
     "POST /trash/{topic}/restore": {
-      request: { topic: string; id?: string | null; };
+      request: { topic: string; id?: string | null; expired?: "keep" | "delete" | null; };
       response: Empty;
     };
     "DELETE /trash/{topic}": {

@@ -221,7 +221,13 @@ public sealed interface MetadataCommand {
     record TrashTopic(Uuid topicId, long deletedAtMs, long expiresAtMs) implements TrashCommand {}
 
     /// Restores a topic from the trash, with its ID, configuration and committed offsets.
-    record RestoreTopic(Uuid topicId) implements TrashCommand {}
+    ///
+    /// @param keepsExpired whether the topic gets `retention.ms=-1`; from feature level 20
+    record RestoreTopic(Uuid topicId, boolean keepsExpired) implements TrashCommand {
+        public RestoreTopic(Uuid topicId) {
+            this(topicId, false);
+        }
+    }
 
     /// Removes a topic from the trash. The nodes then delete its records.
     record PurgeTopic(Uuid topicId) implements TrashCommand {}

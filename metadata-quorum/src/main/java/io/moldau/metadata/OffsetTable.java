@@ -156,7 +156,7 @@ public final class OffsetTable implements CommittedOffsets {
                     AddedPartitionOffsets.add(grow, before, this);
             case DeleteTopic(var topicId) -> removeTopic(before.topicName(topicId));
             case MetadataCommand.TrashTopic(var topicId, _, _) -> moveToTrash(topicId, before);
-            case MetadataCommand.RestoreTopic(var topicId) -> restoreFromTrash(topicId, before);
+            case MetadataCommand.RestoreTopic(var topicId, _) -> restoreFromTrash(topicId, before);
             case MetadataCommand.PurgeTopic(var topicId) -> removeFromTrash(topicId);
             case EndTransaction end when end.isCommit() -> commitPendingOffsets(end, before);
             case MetadataCommand.SetClusterId _,

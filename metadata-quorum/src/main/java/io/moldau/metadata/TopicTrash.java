@@ -17,6 +17,10 @@ public record TopicTrash(HashTrie<Uuid, TrashedTopic> topics) {
     /// ID, or `true` if only one topic in the trash has the name.
     public static final String UNDELETE_CONFIG = "undelete";
 
+    /// The config that may accompany [#UNDELETE_CONFIG], with the value `keep` or `delete` for the
+    /// records that have exceeded `retention.ms` in the trash.
+    public static final String EXPIRED_CONFIG = "undelete.expired";
+
     static final TopicTrash EMPTY = new TopicTrash(HashTrie.empty());
 
     private static final Comparator<TrashedTopic> OLDEST_FIRST =

@@ -2,9 +2,11 @@ package io.moldau.metadata;
 
 import io.moldau.metadata.share.ShareGroupImage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
 import org.pcollections.PMap;
 import org.pcollections.PSet;
 
@@ -38,6 +40,20 @@ public record TrashedTopic(
         return new TrashedTopic(
                 changed,
                 configs,
+                deletedAtMs,
+                expiresAtMs,
+                shareGroups,
+                openTransactions,
+                decidedTransactions);
+    }
+
+    /// Returns this topic with `retention.ms=-1`.
+    public TrashedTopic withoutTimeLimit() {
+        var changed = new HashMap<>(configs);
+        changed.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
+        return new TrashedTopic(
+                topic,
+                Map.copyOf(changed),
                 deletedAtMs,
                 expiresAtMs,
                 shareGroups,

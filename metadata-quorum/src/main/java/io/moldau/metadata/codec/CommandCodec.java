@@ -216,6 +216,9 @@ public final class CommandCodec {
             case TRASH_TOPIC -> TrashCodec.decode(proto.getTrashTopic());
             case RESTORE_TOPIC ->
                     new MetadataCommand.RestoreTopic(fromProto(proto.getRestoreTopic()));
+            case RESTORE_TOPIC_WITH_EXPIRED ->
+                    new MetadataCommand.RestoreTopic(
+                            fromProto(proto.getRestoreTopicWithExpired()), true);
             case PURGE_TOPIC -> new MetadataCommand.PurgeTopic(fromProto(proto.getPurgeTopic()));
             case CREATE_PARTITIONS -> decode(proto.getCreatePartitions());
             case ALTER_CONFIGS -> decode(proto.getAlterConfigs());

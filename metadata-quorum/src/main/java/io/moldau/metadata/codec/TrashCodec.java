@@ -34,7 +34,9 @@ final class TrashCodec {
                             .setTopicId(toProto(topicId))
                             .setDeletedAtMs(deletedAtMs)
                             .setExpiresAtMs(expiresAtMs);
-            case RestoreTopic(var topicId) -> proto.setRestoreTopic(toProto(topicId));
+            case RestoreTopic(var topicId, var keepsExpired) when keepsExpired ->
+                    proto.setRestoreTopicWithExpired(toProto(topicId));
+            case RestoreTopic(var topicId, _) -> proto.setRestoreTopic(toProto(topicId));
             case PurgeTopic(var topicId) -> proto.setPurgeTopic(toProto(topicId));
         }
     }

@@ -112,6 +112,13 @@ public final class FeatureDecisions {
                     "topic.trash.retention.ms requires a higher feature level: unset it, or upgrade"
                             + " every node to this version and run 'moldau cluster upgrade finalize'.");
         }
+        if (command instanceof MetadataCommand.RestoreTopic restore
+                && restore.keepsExpired()
+                && !image.supports(FeatureLevel.DURABLE_WRITES)) {
+            return new Outcome.Rejected(
+                    Errors.UNSUPPORTED_VERSION,
+                    "Keeping the expired records of a restored topic requires a higher feature level: upgrade every node to this version and run 'moldau cluster upgrade finalize'.");
+        }
         if (command instanceof ChangeStreamsGroup && !image.supports(FeatureLevel.STREAMS_GROUPS)) {
             return levelTooLow("Streams groups require");
         }

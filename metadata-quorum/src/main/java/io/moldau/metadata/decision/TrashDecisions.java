@@ -54,7 +54,8 @@ public final class TrashDecisions {
     public static Decision decide(TrashCommand command, ClusterImage image) {
         return switch (command) {
             case TrashTopic trash -> trash(trash, image);
-            case RestoreTopic(var topicId) -> restore(topicId, image);
+            case RestoreTopic(var topicId, var keepsExpired) ->
+                    restore(topicId, keepsExpired, image);
             case PurgeTopic(var topicId) when image.trash().contains(topicId) ->
                     done(new ImageEdit(image).purge(topicId).build());
             case PurgeTopic(var topicId) -> notInTrash(topicId, image);
@@ -144,7 +145,7 @@ public final class TrashDecisions {
                 partitions.stream().filter(each -> each.topicId().equals(topicId)).toList());
     }
 
-    private static Decision restore(Uuid topicId, ClusterImage image) {
+    private static Decision restore(Uuid topicId, boolean keepsExpired, ClusterImage image) {
         var trashed = image.trash().get(topicId);
         if (trashed == null) {
             var restored = image.topic(topicId);
@@ -156,10 +157,11 @@ public final class TrashDecisions {
         if (rejection != null) {
             return new Decision(image, rejection);
         }
+        var configs = (keepsExpired ? trashed.withoutTimeLimit() : trashed).configs();
         var configured =
                 new ImageEdit(image)
                         .trash(image.trash().without(topicId))
-                        .configs(configResource(trashed.topic()), trashed.configs())
+                        .configs(configResource(trashed.topic()), configs)
                         .build();
         // New epochs fence every request and replication message from before the deletion.
         var topic =

@@ -176,7 +176,8 @@ public final class LimitedStore implements MetadataStore {
                     newTopic(Math.max(create.partitionCount(), create.assignment().size()));
             case ChangeLink(var change) when change.hasCreateTopic() ->
                     newTopic(change.getCreateTopic().getPartitionCount());
-            case MetadataCommand.RestoreTopic(var topicId) when image.trash().contains(topicId) ->
+            case MetadataCommand.RestoreTopic(var topicId, _)
+                    when image.trash().contains(topicId) ->
                     newTopic(image.trash().get(topicId).topic().partitions().size());
             case MetadataCommand.ChangeBackups(var change)
                     when change.getBeginRestore().getTopicsCount() == 1 ->

@@ -92,6 +92,7 @@ import io.moldau.broker.admin.model.TopicModel.Trim;
 import io.moldau.broker.admin.model.TopicModel.TrimRequest;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
+import io.moldau.broker.admin.model.TrashModel.RestoreTopicRequest;
 import io.moldau.broker.admin.model.TrashModel.TrashRetention;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -208,8 +209,8 @@ public final class ApiRoutes {
             route("GET /trash/{topic}/retention", TopicRequest.class, TrashRetention.class)
                     .summary("Returns how long the topic stays in the trash if it is deleted now")
                     .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
-    public static final ApiRoute<DeletedTopicRequest, Empty> RESTORE_TOPIC =
-            route("POST /trash/{topic}/restore", DeletedTopicRequest.class, Empty.class)
+    public static final ApiRoute<RestoreTopicRequest, Empty> RESTORE_TOPIC =
+            route("POST /trash/{topic}/restore", RestoreTopicRequest.class, Empty.class)
                     .summary("Restores a deleted topic")
                     .requires(new Permission.ByHandler("CREATE on the topic or the cluster"));
     public static final ApiRoute<DeletedTopicRequest, Empty> PURGE_TOPIC =

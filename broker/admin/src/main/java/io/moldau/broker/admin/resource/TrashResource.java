@@ -7,17 +7,16 @@ import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
+import io.moldau.broker.admin.model.TrashModel.RestoreTopicRequest;
 import io.moldau.broker.admin.model.TrashModel.TrashRetention;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.metadata.MetadataCommand.PurgeTopic;
-import io.moldau.metadata.TopicTrash;
 import io.moldau.metadata.TrashedTopic;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -65,12 +64,9 @@ final class TrashResource {
                         .thenComparing(DeletedTopic::id));
     }
 
-    private static void restore(ApiCall call, DeletedTopicRequest request) {
-        var configs =
-                Map.of(
-                        TopicTrash.UNDELETE_CONFIG,
-                        Objects.requireNonNullElse(request.id(), "true"));
-        TopicResource.create(call, new CreateTopicRequest(request.topic(), null, null, configs));
+    private static void restore(ApiCall call, RestoreTopicRequest request) {
+        TopicResource.create(
+                call, new CreateTopicRequest(request.topic(), null, null, request.configs()));
     }
 
     /// The request was authorized for the name, so the id selects only among topics of that name.

@@ -6,6 +6,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ReplicationDefaults;
+import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.RestoreTopic;
@@ -43,12 +44,17 @@ public final class CreateTopicsHandler
     private final MetadataAccess metadata;
     private final TopicCreator topicCreator;
     private final Supplier<BrokerConfig> settings;
+    private final Clock clock;
 
     public CreateTopicsHandler(
-            MetadataAccess metadata, TopicCreator topicCreator, Supplier<BrokerConfig> settings) {
+            MetadataAccess metadata,
+            TopicCreator topicCreator,
+            Supplier<BrokerConfig> settings,
+            Clock clock) {
         this.metadata = metadata;
         this.topicCreator = topicCreator;
         this.settings = settings;
+        this.clock = clock;
     }
 
     @Override
@@ -124,16 +130,17 @@ public final class CreateTopicsHandler
 
     private CompletableFuture<CreatableTopicResult> undelete(
             CreatableTopic requested, CommandExecutor executor) {
-        return switch (UndeleteRequest.resolve(requested, metadata.image())) {
+        return switch (UndeleteRequest.resolve(
+                requested, metadata.image(), settings.get(), clock.wallMs())) {
             case UndeleteRequest.Invalid(var error, var message) ->
                     CompletableFuture.completedFuture(topicError(requested.name(), error, message));
-            case UndeleteRequest.Found(var trashed) ->
+            case UndeleteRequest.Found(var trashed, var keepsExpired) ->
                     topicCreator
                             .ifPermitted(
                                     trashed,
                                     () ->
                                             executor.execute(
-                                                    new RestoreTopic(trashed.id()),
+                                                    new RestoreTopic(trashed.id(), keepsExpired),
                                                     trashed.topic().partitions().size()))
                             .thenApplyAsync(
                                     outcome -> result(trashed.name(), trashed.configs(), outcome),

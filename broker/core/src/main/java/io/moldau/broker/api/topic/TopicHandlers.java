@@ -22,7 +22,7 @@ public final class TopicHandlers {
                         metadata,
                         node.addresses(),
                         node.config().getInt(AccessSettings.MAX_REQUEST_PARTITION_SIZE_LIMIT)),
-                new CreateTopicsHandler(metadata, topicCreator, node.settings()),
+                new CreateTopicsHandler(metadata, topicCreator, node.settings(), node.clock()),
                 new DeleteTopicsHandler(metadata, node.settings(), node.clock()),
                 new CreatePartitionsHandler(metadata),
                 new ElectLeadersHandler(metadata),

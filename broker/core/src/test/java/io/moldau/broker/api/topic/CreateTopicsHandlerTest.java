@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.access.PluginExecutor;
 import io.moldau.broker.api.AdminPolicies;
 import io.moldau.broker.api.HandlerFixture;
+import io.moldau.env.Clock;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TrashTopic;
@@ -306,7 +307,8 @@ class CreateTopicsHandlerTest {
         CreateTopicsResponseData response;
         try (var executor = new PluginExecutor("policy", getClass().getClassLoader(), 1, 30_000)) {
             var policies = new AdminPolicies(new AdminPolicies.Policy<>(policy, executor), null);
-            var undelete = request(topic("t", -1, -1, Map.of("undelete", "true")));
+            var choice = Map.of("undelete", "true", "undelete.expired", "delete");
+            var undelete = request(topic("t", -1, -1, choice));
             response = start(handler(fixture, policies), LATEST, undelete).get();
         }
 
@@ -340,7 +342,8 @@ class CreateTopicsHandlerTest {
 
     private static CreateTopicsHandler handler(HandlerFixture fixture, AdminPolicies policies) {
         var topicCreator = new TopicCreator(fixture.metadata, fixture::config, policies);
-        return new CreateTopicsHandler(fixture.metadata, topicCreator, fixture::config);
+        return new CreateTopicsHandler(
+                fixture.metadata, topicCreator, fixture::config, Clock.system());
     }
 
     private static CreatableTopicResult create(HandlerFixture fixture, CreatableTopic topic) {

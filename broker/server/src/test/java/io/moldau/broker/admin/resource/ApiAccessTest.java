@@ -48,6 +48,7 @@ import io.moldau.broker.admin.model.TopicModel.TopicsRequest;
 import io.moldau.broker.admin.model.TopicModel.TrimRequest;
 import io.moldau.broker.admin.model.TopicModel.TrimTarget;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
+import io.moldau.broker.admin.model.TrashModel.RestoreTopicRequest;
 import io.moldau.broker.admin.resource.ApiTestClient.Response;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
@@ -199,7 +200,7 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.TRASH_RETENTION, new TopicRequest(TOPIC)),
                     new Sample<>(
                             ApiRoutes.RESTORE_TOPIC,
-                            new DeletedTopicRequest("secret-restored", null)),
+                            new RestoreTopicRequest("secret-restored", null, null)),
                     new Sample<>(
                             ApiRoutes.PURGE_TOPIC, new DeletedTopicRequest("secret-purged", null)),
                     new Sample<>(

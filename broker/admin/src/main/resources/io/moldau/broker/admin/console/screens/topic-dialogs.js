@@ -6,7 +6,7 @@ import { bytes, duration, plural } from "../lib/format.js";
 import { useApi, useFields } from "../lib/hooks.js";
 import { navigate } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
-import { checkbox, optionalNumber, parsePairs, textField } from "../ui/fields.js";
+import { checkbox, optionalNumber, parsePairs, selectField, textField } from "../ui/fields.js";
 import { ActionDialog, openDialog, toast } from "../ui/overlays.js";
 import { notice } from "../ui/parts.js";
 import { text } from "../ui/text.js";
@@ -135,20 +135,28 @@ export function DeleteTopicDialog({ topic: { name, id, partitions, sizeBytes } }
 
 /** @param {{name: string, id: string}} props */
 export function RestoreTopicDialog({ name, id }) {
+  const [fields, bind] = useFields({ expired: "" });
+  const expired = fields.expired === "keep" ? "keep" : fields.expired === "delete" ? "delete" : null;
   const run = async () => {
-    await call("POST /trash/{topic}/restore", { topic: name, id });
+    await call("POST /trash/{topic}/restore", { topic: name, id, expired });
     toast(`Restored ${name}.`);
     navigate("topics", name);
   };
+  const command = moldau("topics undelete", [name], { "--id": id, "--expired": expired });
   return h(
     ActionDialog,
-    { title: "Restore the topic", submit: "Restore", command: moldau("topics undelete", [name], { "--id": id }), run },
+    { title: "Restore the topic", submit: "Restore", command, run },
     p(
       null,
       "This restores ",
       strong(null, text(name)),
       " with its records, settings and committed offsets. Its clients resume by themselves.",
     ),
+    selectField("If records may have expired", bind("expired"), [
+      ["", "Leave the topic in the trash"],
+      ["keep", "Keep them, with retention.ms=-1"],
+      ["delete", "Let retention delete them"],
+    ]),
   );
 }
 
