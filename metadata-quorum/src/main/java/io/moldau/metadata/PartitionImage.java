@@ -147,6 +147,14 @@ public record PartitionImage(
         return leader == NO_LEADER && comparison != null;
     }
 
+    /// See [LogComparison#awaitsMissingLog()].
+    public boolean awaitsMissingLog() {
+        return leader == NO_LEADER
+                && elr.isEmpty()
+                && comparison != null
+                && comparison.awaitsMissingLog();
+    }
+
     /// Returns true from the start of a reassignment until it completes or is cancelled.
     public boolean reassigning() {
         return !addingReplicas.isEmpty() || !removingReplicas.isEmpty();

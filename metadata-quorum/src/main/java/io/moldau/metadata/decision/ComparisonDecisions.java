@@ -5,10 +5,14 @@ import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.ComparisonCommand;
 import io.moldau.metadata.MetadataCommand.EndComparisons;
 import io.moldau.metadata.MetadataCommand.ReportLogs;
+import io.moldau.metadata.OffsetsBeyondLog;
 import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.election.LogReport;
-import java.util.List;
+import io.moldau.metadata.election.PossibleLoss;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,33 +34,41 @@ public final class ComparisonDecisions {
             case ReportLogs(int nodeId, _, long nowMs, var logs) -> {
                 for (var each : logs) {
                     var report = new LogReport(nodeId, each.log(), each.former(), nowMs);
-                    change(each.partition(), image, edit, change -> change.withReport(report));
+                    change(
+                            each.partition(),
+                            partition ->
+                                    partition.isComparingLogs() || partition.leader() == nodeId,
+                            image,
+                            edit,
+                            change -> change.withReport(report));
                 }
             }
             case EndComparisons(var partitions) ->
                     partitions.forEach(each ->
-                            change(each, image, edit, PartitionChange::withoutAbsentReplicas));
+                            change(
+                                    each,
+                                    PartitionImage::isComparingLogs,
+                                    image,
+                                    edit,
+                                    PartitionChange::withoutAbsentReplicas));
         }
         return Decision.done(edit.build());
     }
 
-    /// Makes the last elections of these partitions warn. A committed offset was beyond the elected
-    /// log, so a consumer may have read records that a disk has lost although it had synced them.
-    public static ClusterImage withLossesIn(List<PartitionId> partitions, ClusterImage image) {
+    /// Stores the results that [OffsetsBeyondLog#lower] has corrected.
+    public static ClusterImage withLosses(
+            Map<PartitionId, PossibleLoss> losses, ClusterImage image) {
         var edit = new PartitionsEdit(image);
-        for (var id : partitions) {
+        losses.forEach((id, loss) -> {
             var topic = Objects.requireNonNull(image.topic(id.topicId()));
-            var partition = edit.get(topic, id.partition());
-            var loss = partition.possibleLoss();
-            if (loss != null && loss.isRuledOut()) {
-                edit.set(topic, id.partition(), partition.withPossibleLoss(loss.notRuledOut()));
-            }
-        }
+            edit.set(topic, id.partition(), edit.get(topic, id.partition()).withPossibleLoss(loss));
+        });
         return edit.build();
     }
 
     private static void change(
             ComparedPartition compared,
+            Predicate<PartitionImage> isAffected,
             ClusterImage image,
             PartitionsEdit edit,
             UnaryOperator<PartitionChange> change) {
@@ -66,7 +78,7 @@ public final class ComparisonDecisions {
             return;
         }
         var before = edit.get(topic, index);
-        if (before.isComparingLogs() && before.leaderEpoch() == compared.leaderEpoch()) {
+        if (isAffected.test(before) && before.leaderEpoch() == compared.leaderEpoch()) {
             edit.set(
                     topic,
                     index,

@@ -124,7 +124,11 @@ final class ComparisonEdit {
             List<Integer> lastLeader,
             PartitionRules rules,
             boolean isUnclean) {
-        var former = build().formerLeadership();
+        var current = build();
+        if (!isUnclean && current.awaitsMissingLog()) {
+            return null;
+        }
+        var former = current.formerLeadership();
         boolean hasAll =
                 replicas.stream()
                         .allMatch(id ->
@@ -168,6 +172,7 @@ final class ComparisonEdit {
                         .filter(report -> synced().contains(report.nodeId()))
                         .anyMatch(report -> report.log().endOffset() >= highWatermark)
                 && logs.stream()
+                        .filter(log -> !log.isMissing())
                         .allMatch(log ->
                                 Math.max(log.highWatermark(), log.lostUpTo()) <= best.endOffset());
     }

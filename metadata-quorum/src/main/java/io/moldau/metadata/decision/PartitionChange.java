@@ -89,10 +89,20 @@ public final class PartitionChange {
 
     /// The state of an internal topic is in the quorum, so its partitions do not wait for answers.
     private boolean comparesLogs() {
-        return rules.supports(FeatureLevel.LOG_COMPARISONS) && !isInternal && replicas.size() > 1;
+        return !isInternal
+                && rules.supports(
+                        replicas.size() > 1
+                                ? FeatureLevel.LOG_COMPARISONS
+                                : FeatureLevel.DURABLE_WRITES);
     }
 
+    /// A leader reports only that its log has lost records, which ends its leadership.
     PartitionChange withReport(LogReport report) {
+        if (report.nodeId() == before.leader()) {
+            return report.log().hasLostEnd() && rules.supports(FeatureLevel.DURABLE_WRITES)
+                    ? withoutUnclean(report.nodeId())
+                    : this;
+        }
         if (replicas.contains(report.nodeId())) {
             comparison().add(report);
         }
@@ -286,7 +296,9 @@ public final class PartitionChange {
             return null;
         }
         if (newLeader == NO_LEADER) {
-            return comparison.lastInSync().isEmpty() && !mayElectUnclean(lastLeader)
+            boolean awaitsOnlyReplica = replicas.size() == 1 && !elr.isEmpty();
+            return awaitsOnlyReplica
+                            || (comparison.lastInSync().isEmpty() && !mayElectUnclean(lastLeader))
                     ? null
                     : comparison.build();
         }

@@ -46,6 +46,25 @@ public record LogComparison(
         return reportOf(nodeId) != null;
     }
 
+    /// Returns true if only the return of a [missing][LogRange#isMissing()] log or an unclean
+    /// election can give the partition a leader. A last in-sync replica lacks its log, and no other
+    /// one has shown that it was in sync when it crashed. Such a replica may have been empty too,
+    /// and have copied only a part since.
+    public boolean awaitsMissingLog() {
+        boolean isAnyMissing = false;
+        for (var report : reports) {
+            int id = report.nodeId();
+            var former = report.former();
+            if (lastInSync.contains(id) && report.log().isMissing()) {
+                isAnyMissing = true;
+            } else if (lastInSync.contains(id)
+                    && (synced.contains(id) || (former != null && former.isr().contains(id)))) {
+                return false;
+            }
+        }
+        return isAnyMissing;
+    }
+
     /// Returns the latest leadership that a replica knew before its crash. Returns null unless a
     /// last in-sync replica knows one, because the others may have crashed long before the last
     /// commit.

@@ -9,7 +9,8 @@ import org.jspecify.annotations.NullMarked;
 /// @param highWatermark the last one that the replica has stored
 /// @param stableOffset where the first transaction without a marker starts, or the end offset
 /// @param epochs the last [#EPOCHS_MAX] epochs that have records, the oldest first
-/// @param lostUpTo the end of the records that the replica knows it has lost or cannot read, or 0
+/// @param lostUpTo the end of the records that the replica knows it has lost or cannot read, or 0;
+///   see also [#isMissing()]
 @NullMarked
 public record LogRange(
         long deletedUpTo,
@@ -19,6 +20,9 @@ public record LogRange(
         List<Epoch> epochs,
         long lostUpTo) {
     public static final int EPOCHS_MAX = 16;
+
+    /// The report of a replica that has no log at all.
+    public static final LogRange MISSING = new LogRange(0, 0, 0, List.of()).asMissing();
 
     /// Describes a log without a known loss.
     public LogRange(
@@ -40,6 +44,22 @@ public record LogRange(
 
     public LogRange withLostUpTo(long offset) {
         return new LogRange(deletedUpTo, highWatermark, stableOffset, endOffset, epochs, offset);
+    }
+
+    /// Returns true if the replica does not have the log that it last wrote to, and so cannot tell
+    /// how many records it lacks. That log may be on a disk that is not mounted.
+    public boolean isMissing() {
+        return lostUpTo == Long.MAX_VALUE;
+    }
+
+    /// See [#isMissing()].
+    public LogRange asMissing() {
+        return withLostUpTo(Long.MAX_VALUE);
+    }
+
+    /// Returns true if the replica knows that it has had records beyond the end of this log.
+    public boolean hasLostEnd() {
+        return lostUpTo > endOffset;
     }
 
     boolean isEmpty() {

@@ -56,6 +56,13 @@ public record PossibleLoss(
                 firstOffset, endOffset, leaderEpoch, deletedUpTo, timestampMs, false);
     }
 
+    /// Returns this result for a leader that continues at `offset`, after the records in the object
+    /// store.
+    public PossibleLoss withEndOffset(long offset) {
+        return new PossibleLoss(
+                firstOffset, offset, leaderEpoch, deletedUpTo, timestampMs, isRuledOut);
+    }
+
     public boolean needsWarning(long nowMs) {
         return !isRuledOut && nowMs - timestampMs < WARNING_MS;
     }

@@ -49,9 +49,9 @@ public final class MetadataState {
         offsets.apply(normalized, before);
         var lowered = OffsetsBeyondLog.lower(offsets, before, decision.image());
         image =
-                lowered.isEmpty()
+                lowered == null
                         ? decision.image()
-                        : ComparisonDecisions.withLossesIn(lowered, decision.image());
+                        : ComparisonDecisions.withLosses(lowered.losses(), lowered.image());
         return decision.outcome();
     }
 

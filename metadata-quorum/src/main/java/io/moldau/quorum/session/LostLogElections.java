@@ -24,6 +24,9 @@ final class LostLogElections {
     ///
     /// @param image an image that includes the registration
     static List<MetadataCommand> of(NodeRegistration registration, ClusterImage image) {
+        if (image.supports(FeatureLevel.DURABLE_WRITES)) {
+            return List.of(); // The replicas report their missing logs in the comparison.
+        }
         return image.supports(FeatureLevel.REPLICA_REPAIRS)
                 ? reports(registration, image)
                 : uncleanElection(registration, image);

@@ -23,6 +23,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.BalancerStatus.Load;
 import io.moldau.metadata.balancer.BalancerStatus.State;
+import io.moldau.metadata.election.LogRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -356,6 +357,7 @@ class BalancerCoreTest {
         // when
         cluster.request(new StartDrain(new Drain(2, 3, false, true)));
         cluster.runUntilIdle();
+        reportEmptyLog(cluster, 3);
 
         // then
         assertThat(blocked)
@@ -386,6 +388,7 @@ class BalancerCoreTest {
         // when
         cluster.request(new StartDrain(new Drain(2, Drain.ANY_NODE, false, true)));
         cluster.runUntilIdle();
+        reportEmptyLog(cluster, 1);
 
         // then
         assertThat(blocked).isOne();
@@ -430,8 +433,14 @@ class BalancerCoreTest {
 
         cluster.fence(2);
         cluster.run(2 * INTERVAL_MS);
+        reportEmptyLog(cluster, 1);
 
         assertThat(cluster.partitions("single").getFirst().isr()).containsExactly(1);
+    }
+
+    private static void reportEmptyLog(ModelCluster cluster, int node) {
+        var log = new LogRange(0, 0, 0, List.of());
+        cluster.apply(Images.report(node, "single", log, null, cluster.image));
     }
 
     @Test

@@ -116,6 +116,52 @@ class LogComparisonTest extends ControllerFixture {
                 .isEqualTo(new PossibleLoss(15, 20, partition().leaderEpoch(), 0, 1_000, false));
     }
 
+    private void reportMissing(int node) {
+        apply(Images.report(node, "t", LogRange.MISSING, null, image));
+    }
+
+    @Test
+    void aMissingLogIsAwaitedIfTheOthersMayBePartialCopies() {
+        create();
+        restart(2, 3, 1);
+        report(2, 0, null);
+        report(3, 5, null);
+        reportMissing(1);
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+        assertThat(partition().awaitsMissingLog()).isTrue();
+
+        apply(new ElectLeaders(ElectionType.UNCLEAN, null));
+
+        assertThat(partition().leader()).isEqualTo(3);
+        assertThat(warns()).isTrue();
+    }
+
+    @Test
+    void aMissingLogIsNotAwaitedIfASyncedReplicaHasAnswered() {
+        create();
+        restartSynced(2, 3);
+        restart(1);
+        report(2, 20, BEFORE_CUT);
+        report(3, 20, BEFORE_CUT);
+
+        reportMissing(1);
+
+        assertThat(partition().leader()).isEqualTo(2);
+        assertThat(warns()).isFalse();
+    }
+
+    @Test
+    void aLeaderThatReportsALostEndLosesItsLeadership() {
+        create();
+        var log = new LogRange(0, 10, 10, List.of(new LogRange.Epoch(0, 0)));
+        apply(Images.report(1, "t", log, null, image));
+        assertThat(partition().leader()).isEqualTo(1);
+
+        apply(Images.report(1, "t", log.withLostUpTo(20), null, image));
+
+        assertThat(partition().isr()).containsExactly(2, 3);
+    }
+
     @Test
     void theFormerLeaderAndAFollowerGoOnAfterTheWait() {
         create();

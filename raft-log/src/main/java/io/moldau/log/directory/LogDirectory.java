@@ -186,6 +186,28 @@ public final class LogDirectory implements AutoCloseable {
         expectsLostRecords = true;
     }
 
+    /// See [#expectLostRecords()].
+    public boolean expectsLostRecords() {
+        return expectsLostRecords;
+    }
+
+    /// Makes the existence of the partition directories that were created so far durable.
+    ///
+    /// @throws UncheckedIOException if the sync fails
+    public void syncPartitionDirectories() {
+        partitionDirectories.sync();
+    }
+
+    public boolean hasDirectory(TopicPartition partition) {
+        return disk.isDirectory(pathOf(partition));
+    }
+
+    /// Returns true if something other than this process has removed the directory of a log that is
+    /// not open.
+    public boolean hasDisappeared(TopicPartition partition) {
+        return !isLoaded(partition) && partitionDirectories.hasDisappeared(partition);
+    }
+
     /// Returns true if the last shutdown was clean, so logs open without recovery.
     public boolean cleanShutdown() {
         return cleanShutdown;

@@ -11,6 +11,9 @@ import io.moldau.metadata.election.LogRange;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 
 /// Submits the logs of this node's replicas for elections that compare them. Reports that arrive
@@ -25,26 +28,39 @@ final class LogReporter {
 
     private final ReplicaManager replicaManager;
     private final MetadataStore metadata;
-    private final ClusterAccess cluster;
+    private final LongSupplier nodeEpoch;
+    private final Supplier<FormerLeaderships> formerLeaderships;
     private final Map<PartitionId, ReportedLog> queued = new LinkedHashMap<>();
     private boolean isInFlight;
 
-    LogReporter(ReplicaManager replicaManager, MetadataStore metadata, ClusterAccess cluster) {
+    LogReporter(
+            ReplicaManager replicaManager,
+            MetadataStore metadata,
+            LongSupplier nodeEpoch,
+            Supplier<FormerLeaderships> formerLeaderships) {
         this.replicaManager = replicaManager;
         this.metadata = metadata;
-        this.cluster = cluster;
+        this.nodeEpoch = nodeEpoch;
+        this.formerLeaderships = formerLeaderships;
     }
 
     /// Must run on `shard`.
     void onInSync(PartitionId partition, Shard shard) {
-        var leaderships = cluster.formerLeaderships();
+        var leaderships = formerLeaderships.get();
         if (leaderships.remove(partition)) {
             var _ = shard.schedule(STORE_DELAY_MS, leaderships::store);
         }
     }
 
+    /// An internal topic has its state in the quorum, and so loses nothing with a log.
+    boolean electsAfterLosses(Uuid topicId) {
+        var image = replicaManager.image();
+        var topic = image.topic(topicId);
+        return image.supports(FeatureLevel.DURABLE_WRITES) && (topic == null || !topic.internal());
+    }
+
     void report(ComparedPartition partition, LogRange found) {
-        var former = cluster.formerLeaderships().get(partition.id());
+        var former = formerLeaderships.get().get(partition.id());
         var log =
                 replicaManager.image().supports(FeatureLevel.DURABLE_WRITES)
                         ? found
@@ -65,7 +81,7 @@ final class LogReporter {
             var command =
                     new ReportLogs(
                             replicaManager.nodeId(),
-                            cluster.nodeEpoch(),
+                            nodeEpoch.getAsLong(),
                             replicaManager.clock().wallMs(),
                             logs);
             var _ = metadata.submit(command).whenComplete((_, _) -> submitNext());

@@ -72,7 +72,9 @@ public final class ReplicationService implements AutoCloseable {
         this.metadata = metadata;
         this.cluster = cluster;
         this.settings = settings;
-        this.logReporter = new LogReporter(replicaManager, metadata, cluster);
+        this.logReporter =
+                new LogReporter(
+                        replicaManager, metadata, cluster::nodeEpoch, cluster::formerLeaderships);
         this.shardDelays =
                 new ShardDelays(replicaManager.shards(), replicaManager.clock(), settings.tickMs());
         this.nextTicks =
@@ -222,6 +224,11 @@ public final class ReplicationService implements AutoCloseable {
                                         .log("request to leave the ISR failed; will retry");
                                 return null;
                             });
+        }
+
+        @Override
+        public boolean electsAfterLosses(Uuid topicId) {
+            return logReporter.electsAfterLosses(topicId);
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.moldau.broker.replica;
 
 import io.moldau.log.PartitionLog;
 import io.moldau.log.segment.CorruptLogException;
+import io.moldau.metadata.ForeignEpochs;
 import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
@@ -12,7 +13,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/// A replica's part in the elections that compare logs. Confined to the partition's shard thread.
+/// A replica's part in the elections that compare logs. A replica that knows of a loss leads only
+/// after such an election has considered its report of that loss. Confined to the partition's shard
+/// thread.
 @NullMarked
 final class ComparisonParticipant {
     private static final long REPEAT_AFTER_MS = 1_000;
@@ -23,6 +26,9 @@ final class ComparisonParticipant {
     private int reportedEpoch = -1;
     private long reportedAtMs;
 
+    /// The leader epoch of the last comparison that was told of the current loss, or -1.
+    private int lossReportedEpoch = -1;
+
     ComparisonParticipant(ReplicaContext context, ReplicaLogHandle logHandle) {
         this.context = context;
         this.logHandle = logHandle;
@@ -32,7 +38,7 @@ final class ComparisonParticipant {
     /// disk failure can shorten it, so a report that differs from the log is replaced.
     void update(PartitionView view) {
         var image = view.image();
-        if (!context.peers().isNodeRegistered()) {
+        if (!mayReport()) {
             return;
         }
         if (!hasBeenInSync && image.isr().contains(context.nodeId())) {
@@ -40,25 +46,97 @@ final class ComparisonParticipant {
             context.peers().onInSync(id(), context.shard());
         }
         var comparison = image.comparison();
-        if (comparison == null
-                || !image.isComparingLogs()
+        if (!(image.isComparingLogs() || mustAwaitElection(image))
                 || logHandle.isOpeningAsync()
                 || (reportedEpoch == image.leaderEpoch()
                         && context.nowMs() - reportedAtMs < REPEAT_AFTER_MS)) {
             return;
         }
-        var log = logHandle.log();
-        if (logHandle.ackableEndOffset() < log.logEndOffset()) {
+        maybeReplaceMissingLog(image);
+        if (!logHandle.isMissing()
+                && logHandle.log().logEndOffset() > logHandle.ackableEndOffset()) {
             return; // The winner becomes the ISR, which is trusted to have synced as required.
         }
-        if (lacksCurrentReport(comparison)) {
+        if (image.isComparingLogs() && hasLoss()) {
+            lossReportedEpoch = image.leaderEpoch();
+        }
+        if (comparison == null
+                || !image.isComparingLogs()
+                || lacksCurrentReport(comparison, image)) {
             reportedEpoch = image.leaderEpoch();
             reportedAtMs = context.nowMs();
-            context.peers()
-                    .reportLog(
-                            new ComparedPartition(id(), reportedEpoch),
-                            rangeOf(log, view).withLostUpTo(lostUpTo(log)));
+            context.peers().reportLog(new ComparedPartition(id(), reportedEpoch), report(view));
         }
+    }
+
+    private boolean mayReport() {
+        return context.peers().isNodeRegistered() || context.peers().isStandalone();
+    }
+
+    private LogRange report(PartitionView view) {
+        if (logHandle.isMissing()) {
+            return LogRange.MISSING;
+        }
+        var log = logHandle.log();
+        var range = rangeOf(log, view).withLostUpTo(lostUpTo(log));
+        return isReplaced(log, view.image()) ? range.asMissing() : range;
+    }
+
+    /// Returns true if the log has records that an election has given up. Its disk was absent then,
+    /// so the log that has been written since is elsewhere, for example below the mount point. A
+    /// link copies the same records again, with their epochs.
+    private static boolean isReplaced(PartitionLog log, PartitionImage image) {
+        var loss = image.possibleLoss();
+        if (loss == null || loss.isRuledOut() || log.logEndOffset() <= loss.endOffset()) {
+            return false;
+        }
+        int epoch = log.epochOf(log.logEndOffset() - 1).orElse(-1);
+        return epoch >= ForeignEpochs.end(image) && epoch < loss.leaderEpoch();
+    }
+
+    private boolean hasLoss() {
+        return logHandle.isMissing()
+                || (logHandle.isOpen()
+                        && logHandle.log().recoveryLoss().endOffset()
+                                > logHandle.log().logEndOffset());
+    }
+
+    /// Returns true if the node's registration will report a possible loss. May be called from any
+    /// thread.
+    boolean awaitsRegistration() {
+        return !mayReport() && logHandle.logProvider().mayLackRecords(context.name());
+    }
+
+    /// Returns true if this replica is the leader, but the quorum may not know what it has lost.
+    boolean mustAwaitElection(PartitionImage image) {
+        if (image.leader() != context.nodeId()) {
+            return false;
+        }
+        if (!mayReport()) {
+            return hasLoss() || awaitsRegistration();
+        }
+        if (!hasLoss() || !context.peers().electsAfterLosses(context.topicId())) {
+            return false;
+        }
+        var loss = image.possibleLoss();
+        return loss == null || lossReportedEpoch < 0 || loss.leaderEpoch() <= lossReportedEpoch;
+    }
+
+    /// Lets an empty log take the place of a missing one if another replica leads, or an election
+    /// has accepted the loss.
+    void maybeReplaceMissingLog(PartitionImage image) {
+        if (logHandle.isMissing()
+                && mayReport()
+                && (!context.peers().electsAfterLosses(context.topicId())
+                        || (image.leader() != PartitionImage.NO_LEADER
+                                && !mustAwaitElection(image)))) {
+            logHandle.logProvider().replaceMissing(context.name(), context.topicId());
+        }
+    }
+
+    /// Called when the replica has become a leader or follower.
+    void onUsable() {
+        lossReportedEpoch = -1;
     }
 
     private PartitionId id() {
@@ -75,13 +153,18 @@ final class ComparisonParticipant {
     /// Returns true until the metadata has a report that matches the log.
     boolean needsTicks(PartitionImage image) {
         var comparison = image.comparison();
-        return comparison != null && image.isComparingLogs() && lacksCurrentReport(comparison);
+        return comparison != null
+                && image.isComparingLogs()
+                && lacksCurrentReport(comparison, image);
     }
 
-    private boolean lacksCurrentReport(LogComparison comparison) {
+    private boolean lacksCurrentReport(LogComparison comparison, PartitionImage image) {
         var known = comparison.reportOf(context.nodeId());
-        return known == null
-                || !logHandle.isOpen()
+        if (known == null || logHandle.isMissing()) {
+            return known == null || !known.log().equals(LogRange.MISSING);
+        }
+        return !logHandle.isOpen()
+                || (known.log().isMissing() && !isReplaced(logHandle.log(), image))
                 || known.log().endOffset() != logHandle.log().logEndOffset();
     }
 

@@ -35,6 +35,16 @@ public interface LogProvider {
             BooleanSupplier isAssigned,
             Runnable done);
 
+    /// Returns true if this node has had a log of the replica, and no data directory has it. The
+    /// replica must not open it, which would create an empty one, before [#replaceMissing].
+    boolean isMissing(TopicPartition name, Uuid topicId);
+
+    /// Gives up a missing log.
+    void replaceMissing(TopicPartition name, Uuid topicId);
+
+    /// Returns true if the node's registration reports that the log may have lost records.
+    boolean mayLackRecords(TopicPartition name);
+
     /// Returns the data directory of the log, or null before its first use.
     @Nullable DataDir directoryOf(TopicPartition name);
 

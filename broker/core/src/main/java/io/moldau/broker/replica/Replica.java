@@ -387,6 +387,11 @@ public final class Replica {
         }
 
         @Override
+        public void onRecovered() {
+            roleManager.onLogRecovered();
+        }
+
+        @Override
         public void onFlushed() {
             listener.onFlushed();
             roleManager.onFlushed();

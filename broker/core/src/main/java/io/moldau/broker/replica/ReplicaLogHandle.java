@@ -45,6 +45,11 @@ public final class ReplicaLogHandle {
         /// Called after the log was opened and recovered.
         void onOpened(PartitionLog log);
 
+        /// Called after the log was opened and its corruption was reported.
+        ///
+        /// @throws KafkaStorageException if the caller that has opened the log must not use it
+        default void onRecovered() {}
+
         /// Called when the records below [ReplicaLogHandle#ackableEndOffset()] have become durable.
         void onFlushed();
 
@@ -155,9 +160,14 @@ public final class ReplicaLogHandle {
                     case Open _, Detached _ -> asyncOpener.isBusy();
                     case Deleted _ -> false;
                 };
-        if (needsOpen) {
+        if (needsOpen && !isMissing()) {
             asyncOpener.start(isAwaited);
         }
+    }
+
+    /// See [LogProvider#isMissing].
+    boolean isMissing() {
+        return logProvider.isMissing(name, context.topicId());
     }
 
     /// Returns the log if it is open or detached.
@@ -257,6 +267,9 @@ public final class ReplicaLogHandle {
         if (state instanceof Deleted) {
             throw new KafkaStorageException(name + " was deleted or moved");
         }
+        if (isMissing()) {
+            throw new KafkaStorageException("the log of %s is missing".formatted(name));
+        }
         if (state instanceof Failed(var cause) && !backoff.hasElapsed(context.nowMs())) {
             throw new KafkaStorageException(
                     "the log of %s is unavailable: %s".formatted(name, cause.getMessage()), cause);
@@ -288,6 +301,7 @@ public final class ReplicaLogHandle {
         if (log.recoveryLoss().unreadable() != null) {
             onCorruption(log.recoveryLoss().unreadable(), false);
         }
+        listener.onRecovered();
     }
 
     void onOpened() {

@@ -23,6 +23,17 @@ public interface ReplicationPeers {
         return true;
     }
 
+    /// Returns true if the node is registered, but its inter-node port is not open. Then
+    /// [#isNodeRegistered()] is false, and only the reports for elections work.
+    default boolean isStandalone() {
+        return false;
+    }
+
+    /// Returns true if the quorum acts on the report of a missing or shortened log of the topic.
+    default boolean electsAfterLosses(Uuid topicId) {
+        return false;
+    }
+
     /// Subscribes the partition to the stream to the leader's node. Must run on the partition's
     /// shard thread.
     void follow(int leaderId, FollowerPartition partition);
@@ -85,61 +96,7 @@ public interface ReplicationPeers {
     ReplicationThrottle UNTHROTTLED = new ReplicationThrottle(() -> Long.MAX_VALUE, 0);
 
     /// The peers of a node that is not connected to the cluster.
-    ReplicationPeers NONE =
-            new ReplicationPeers() {
-                @Override
-                public boolean isNodeRegistered() {
-                    return false;
-                }
-
-                @Override
-                public void follow(int leaderId, FollowerPartition partition) {
-                    // All replicas are notified when peers become available.
-                }
-
-                @Override
-                public void unfollow(int leaderId, FollowerPartition partition) {
-                    // There are no subscriptions.
-                }
-
-                @Override
-                public CompletableFuture<Outcome> alterPartition(AlterPartition command) {
-                    return CompletableFuture.failedFuture(
-                            new IllegalStateException("this node has no peers"));
-                }
-
-                @Override
-                public void leaveIsr(
-                        Uuid topicId,
-                        int partition,
-                        boolean mayHaveLostRecords,
-                        boolean needsNewEpoch) {
-                    // No other node could lead. The request is repeated once peers are available.
-                }
-
-                @Override
-                public ReplicationSettings settings() {
-                    return ReplicationSettings.DEFAULT;
-                }
-
-                @Override
-                public ReplicationQuotas quotas() {
-                    return ReplicationQuotas.NONE;
-                }
-
-                @Override
-                public ReplicationThrottle leaderThrottle() {
-                    return UNTHROTTLED;
-                }
-
-                @Override
-                public ReplicationThrottle followerThrottle() {
-                    return UNTHROTTLED;
-                }
-
-                @Override
-                public void onNodesChanged(ClusterImage before, ClusterImage after) {
-                    // There are no connections to update.
-                }
-            };
+    @SuppressWarnings(
+            "ClassInitializationDeadlock") // It is used before any other `NoPeers` exists.
+    ReplicationPeers NONE = new NoPeers();
 }

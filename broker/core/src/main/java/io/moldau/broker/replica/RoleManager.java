@@ -49,8 +49,11 @@ final class RoleManager implements RoleOwner {
         this.followerRequests = new FollowerRequestDispatcher(context, logHandle, this::role);
         this.comparisons = new ComparisonParticipant(context, logHandle);
         this.failureHandler = new ReplicaFailureHandler(context, logHandle, this::view);
+        this.isRoleDeferred = logHandle.isMissing(); // No open will end and start a transition.
         this.role =
                 isSoleReplica(view.image())
+                                && !logHandle.isMissing()
+                                && !comparisons.awaitsRegistration()
                         ? soleReplica(view.image())
                         : new ReplicaRole.Offline(NO_EPOCH);
     }
@@ -160,6 +163,7 @@ final class RoleManager implements RoleOwner {
             }
             if (!(role instanceof ReplicaRole.Offline)) {
                 failureHandler.onUsable();
+                comparisons.onUsable();
             }
             notifyRoleChanged(previous);
             role.start(next);
@@ -229,6 +233,12 @@ final class RoleManager implements RoleOwner {
 
     private ReplicaRole createRole(PartitionView next, boolean isUrgent) {
         var image = next.image();
+        if (!failureHandler.mustStayOffline(image) || image.leader() == context.nodeId()) {
+            comparisons.maybeReplaceMissingLog(image);
+        }
+        if (logHandle.isMissing() || comparisons.mustAwaitElection(image)) {
+            return new ReplicaRole.Offline(image.leaderEpoch());
+        }
         if (isSoleReplica(image)) {
             if (logHandle.isOpen()) {
                 logHandle.runGuarded(
@@ -248,7 +258,9 @@ final class RoleManager implements RoleOwner {
         }
         try {
             logHandle.log(); // Corruption is known only once the log is open.
-            if (failureHandler.mustStayOffline(image) || failureHandler.mayHaveStaleAcks(image)) {
+            if (failureHandler.mustStayOffline(image)
+                    || failureHandler.mayHaveStaleAcks(image)
+                    || comparisons.mustAwaitElection(image)) {
                 return new ReplicaRole.Offline(image.leaderEpoch());
             }
             if (image.leader() == context.nodeId()) {
@@ -358,13 +370,29 @@ final class RoleManager implements RoleOwner {
     }
 
     /// Takes the replica offline after a log failure. A sole replica keeps its role, because it can
-    /// resume without any other node once the disk is back.
+    /// resume without any other node once the disk is back, unless its log has disappeared.
     ///
     /// @param mayHaveLostRecords whether acknowledged records may have been lost
     void onLogFailed(boolean mayHaveLostRecords) {
         if (!(role instanceof ReplicaRole.SoleReplica) && !stopped) {
             failureHandler.onFailed(role, mayHaveLostRecords);
             goOffline();
+        } else if (logHandle.isMissing() && !stopped) {
+            goOffline();
+        }
+    }
+
+    /// A sole replica has its role before it opens its log. If that has lost its end, the request
+    /// that has opened it must neither read nor append.
+    ///
+    /// @throws KafkaStorageException in that case
+    void onLogRecovered() {
+        if (role instanceof ReplicaRole.SoleReplica
+                && transitionView == null
+                && comparisons.mustAwaitElection(view.image())) {
+            goOffline();
+            throw new KafkaStorageException(
+                    "the log of %s has lost records, and waits for an election".formatted(context));
         }
     }
 
@@ -372,7 +400,9 @@ final class RoleManager implements RoleOwner {
     /// intact records.
     void onLogCorrupted() {
         if (role instanceof ReplicaRole.SoleReplica) {
-            logHandle.onCorruptionReported(); // There is no other replica to inform.
+            if (!comparisons.mustAwaitElection(view.image())) {
+                logHandle.onCorruptionReported(); // There is no other replica to inform.
+            }
         } else if (!stopped) {
             failureHandler.onCorrupted();
             goOffline();

@@ -32,7 +32,7 @@ import org.slf4j.event.Level;
 /// The replicas that this node's metadata has assigned to it and whose directories it has not
 /// deleted yet. A replica that is listed here and absent from later metadata was deleted or moved.
 /// A replica is not listed while it waits for its directory to be created, because a listed one
-/// without a directory counts as lost.
+/// without a directory counts as [missing][MissingReplicas].
 ///
 /// The file is stored next to the metadata log, so that both are copied, restored and lost
 /// together. It is written in the background; a missing entry only causes a directory to be marked
@@ -71,6 +71,7 @@ public final class AssignedReplicas implements AutoCloseable {
     private final Set<Id> replicas = ConcurrentHashMap.newKeySet();
     private final @Nullable Path file;
     private final CoalescedWrite writes = new CoalescedWrite(this::runAfterDelay, this::write);
+    private volatile Runnable syncDirectories = () -> {};
     private volatile long metadataIndex;
     private volatile boolean hasRemovals;
     private volatile boolean closed;
@@ -139,6 +140,18 @@ public final class AssignedReplicas implements AutoCloseable {
     /// Must be called before any replica of the image at `index` is added.
     void onMetadata(long index) {
         metadataIndex = index;
+    }
+
+    /// @param sync makes the directories of the added replicas durable before they are written, so
+    ///   that a power failure cannot remove the directory of a listed replica
+    void beforeWrite(Runnable sync) {
+        syncDirectories = sync;
+    }
+
+    /// Returns true if an earlier process has written the replica to the list, and it is still in
+    /// it. Must be called before any replica is added.
+    boolean wasStored(Id replica) {
+        return file != null && replicas.contains(replica);
     }
 
     public boolean contains(Uuid topicId, int partition) {
@@ -217,6 +230,7 @@ public final class AssignedReplicas implements AutoCloseable {
         hasRemovals = false;
         postponedRewrites = 0;
         var lines = linesOf(replicas);
+        syncDirectories.run();
         // The index is read last, so that it covers every replica in the list.
         DurableFiles.write(target, indexLine() + lines);
         mayAppend = true;
@@ -225,6 +239,7 @@ public final class AssignedReplicas implements AutoCloseable {
     /// The index is durable first, so that it covers every replica in the list.
     private void append(Path target, List<Id> added) throws IOException {
         var lines = linesOf(added.stream().filter(replicas::contains).toList());
+        syncDirectories.run();
         try (var channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
             AtomicFile.writeFully(channel, StandardCharsets.ISO_8859_1.encode(indexLine()), 0);
             channel.force(false);
@@ -246,10 +261,14 @@ public final class AssignedReplicas implements AutoCloseable {
         return lines.toString();
     }
 
-    /// Waits for pending changes to be written, unless the disk hangs.
     @Override
     public void close() {
         closed = true;
+        awaitWritten();
+    }
+
+    /// Waits for pending changes to be written, unless the disk hangs.
+    void awaitWritten() {
         if (file != null) {
             var written = new CompletableFuture<Boolean>();
             writes.request(() -> written.complete(true));

@@ -59,6 +59,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final DurationHistogram flushTimes = new DurationHistogram();
     private final List<ManagedDirectory> managedDirectories;
     private final AssignedReplicas assigned;
+    private final MissingReplicas missing = new MissingReplicas();
     private final TrashedLogs trash;
     private final TruncatedCopyRetention truncatedCopies =
             new TruncatedCopyRetention(this::directories, this::directoryOf);
@@ -111,6 +112,15 @@ public final class LogManager implements LogProvider, AutoCloseable {
         this.trash = new TrashedLogs(directories, assigned);
         managedDirectories =
                 directories.stream().map(dir -> new ManagedDirectory(dir, executors)).toList();
+        assigned.beforeWrite(this::syncPartitionDirectories);
+    }
+
+    private void syncPartitionDirectories() {
+        for (var directory : directories()) {
+            if (directory.logs() != null && directory.stalledMs() <= STALLED_MS) {
+                runIfOnline(directory, LogDirectory::syncPartitionDirectories);
+            }
+        }
     }
 
     /// Compares the directories on disk with the metadata that the node starts with; see
@@ -121,8 +131,15 @@ public final class LogManager implements LogProvider, AutoCloseable {
         assigned.onMetadata(image.appliedIndex());
         interruptedMoves = InterruptedMoves.resolve(directories());
         DisplacedLogs.restore(directories(), nodeId, image);
+        var expected = MissingReplicas.expected(nodeId, image, assigned, directories());
         new StartupReconciler(managedDirectories, directoryByPartition, assigned, trash)
                 .reconcile(nodeId, image);
+        expected.entrySet().removeIf(each -> mayHaveLog(each.getKey(), each.getValue(), image));
+        if (!expected.isEmpty()) {
+            missing.add(expected);
+            expected.keySet().forEach(assigned::add);
+            assigned.awaitWritten(); // The next start may have no other evidence.
+        }
         if (directories().stream().allMatch(DataDir::isOnline)) {
             trashedAtStart =
                     directories().stream()
@@ -134,6 +151,34 @@ public final class LogManager implements LogProvider, AutoCloseable {
             }
             foundAtStart = found;
         }
+    }
+
+    /// A power failure can leave the directory of a new log without any file.
+    private boolean mayHaveLog(AssignedReplicas.Id id, TopicPartition name, ClusterImage image) {
+        return trash.locationOf(id) != null
+                || (image.topic(id.topicId()) != null
+                        && (directoryByPartition.containsKey(name)
+                                || directories().stream()
+                                        .map(DataDir::logs)
+                                        .anyMatch(
+                                                logs -> logs != null && logs.hasDirectory(name))));
+    }
+
+    @Override
+    public boolean isMissing(TopicPartition name, Uuid topicId) {
+        return missing.contains(topicId, name.partition());
+    }
+
+    @Override
+    public void replaceMissing(TopicPartition name, Uuid topicId) {
+        missing.remove(topicId, name.partition());
+    }
+
+    @Override
+    public boolean mayLackRecords(TopicPartition name) {
+        var directory = directoryOf(name);
+        var logs = directory == null ? null : directory.logs();
+        return logs != null && logs.expectsLostRecords();
     }
 
     /// Also true if the node will be the last known leader once it has registered.
@@ -214,8 +259,13 @@ public final class LogManager implements LogProvider, AutoCloseable {
                             "a disk error interrupted the move of %s to another directory: restart the node"
                                     .formatted(name)));
         }
-        var log = findOrAssign(name, topicId).logs().openLog(name, topicId, config);
-        assigned.add(new AssignedReplicas.Id(topicId, name.partition()));
+        var managed = findOrAssign(name, topicId);
+        var id = new AssignedReplicas.Id(topicId, name.partition());
+        if (managed.logs().hasDisappeared(name) && managed.dir.isUnchanged()) {
+            missing.add(Map.of(id, name)); // The open fails.
+        }
+        var log = managed.logs().openLog(name, topicId, config);
+        assigned.add(id);
         return log;
     }
 
@@ -558,6 +608,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
     /// may recover and receive a partition of the same name, which sets the files aside as a stray.
     @Override
     public void unregister(TopicPartition name, Uuid topicId) {
+        if (trash.locationOf(new AssignedReplicas.Id(topicId, name.partition())) == null) {
+            missing.remove(topicId, name.partition());
+        }
         var found = find(name, topicId);
         var logs = found == null ? null : found.dir.logs();
         if (logs != null) {

@@ -35,9 +35,15 @@ record StartupReconciler(
                 found.stream()
                         .collect(Collectors.groupingBy(FoundLog::name, Collectors.counting()));
         found.sort(
-                FoundLog.PREFERRED_FIRST.thenComparing(
-                        log -> copies.get(log.name()) > 1 ? log.recency() : Recency.ONLY_COPY,
-                        Recency.NEWEST_FIRST));
+                Comparator.comparing((FoundLog log) ->
+                                copies.get(log.name()) > 1 && isReplacement(log, nodeId, image))
+                        .thenComparing(FoundLog.PREFERRED_FIRST)
+                        .thenComparing(
+                                log ->
+                                        copies.get(log.name()) > 1
+                                                ? log.recency()
+                                                : Recency.ONLY_COPY,
+                                Recency.NEWEST_FIRST));
         for (var log : found) {
             applyDisposition(
                     log,
@@ -50,6 +56,16 @@ record StartupReconciler(
                             assigned));
         }
         registerAssigned(nodeId, image);
+    }
+
+    /// Returns true if the log was created while the original's disk was absent, and has neither
+    /// received a record nor been in sync since.
+    private static boolean isReplacement(FoundLog log, int nodeId, ClusterImage image) {
+        var name = log.name().partition();
+        var partition = image.partition(name.topic(), name.partition());
+        return partition != null
+                && !partition.hasCommittedRecordsOn(nodeId)
+                && !log.logs().wasWritten(log.logs().pathOf(name));
     }
 
     /// Tells the current copy of a replica from the one that was left in a failed directory when

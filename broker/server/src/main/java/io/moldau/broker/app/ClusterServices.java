@@ -16,6 +16,7 @@ import io.moldau.broker.partition.FormerLeaderships;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.ReplicationService;
 import io.moldau.broker.partition.RestartFiles;
+import io.moldau.broker.partition.StandalonePeers;
 import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.broker.replication.stream.ReplicationTransport;
 import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
@@ -132,6 +133,9 @@ final class ClusterServices implements Subsystem, AutoCloseable {
     /// has lost.
     private synchronized void onRegistered() {
         registered = true;
+        if (link.isEmpty()) {
+            StandalonePeers.start(replicaManager, quorum, session::nodeEpoch, formerLeaderships);
+        }
         maybeStartReplication();
     }
 

@@ -34,6 +34,7 @@ import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
 /// A real node starts on random mixes of its own, old, foreign and empty directories. No record
@@ -154,7 +155,8 @@ class DirectoryMixPropertyTest {
         assertThat(values(machine)).containsExactlyInAnyOrderElementsOf(values);
     }
 
-    /// Reads every partition, because logs are opened on first use.
+    /// Reads every partition, because logs are opened on first use. Accepts the loss of missing
+    /// logs.
     private static void readEverything(Path[] logDirs) throws Exception {
         try (var node = start(logDirs);
                 var admin = admin(node)) {
@@ -163,6 +165,7 @@ class DirectoryMixPropertyTest {
                 ends.put(new TopicPartition(topic, 0), OffsetSpec.latest());
                 ends.put(new TopicPartition(topic, 1), OffsetSpec.latest());
             }
+            admin.electLeaders(ElectionType.UNCLEAN, null).all().get();
             admin.listOffsets(ends).all().get();
         }
     }

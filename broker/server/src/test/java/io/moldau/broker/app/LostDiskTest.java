@@ -93,11 +93,16 @@ class LostDiskTest {
     }
 
     @Test
-    void aLastKnownLeaderWithoutItsLogWaitsForTheOtherCopy() throws Exception {
+    void anOutOfSyncCopyReplacesTheMissingLogOnlyInAnUncleanElection() throws Exception {
         replaceTheDiskOfTheLastLeader();
+        nodes.start(2, settings(2));
+        eventually(() ->
+                partition(1).awaitsMissingLog()
+                        && partition(1).comparison().hasAnswered(2)
+                        && nodes.node(1).image().node(2).eligible());
         int leaderMeanwhile = partition(1).leader();
 
-        nodes.start(2, settings(2));
+        nodes.commands().run("partitions elect orders --unclean");
 
         assertThat(leaderMeanwhile).isEqualTo(PartitionImage.NO_LEADER);
         eventually(() -> partition(1).isr().size() == 2);

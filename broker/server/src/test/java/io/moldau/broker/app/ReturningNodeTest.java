@@ -320,10 +320,12 @@ class ReturningNodeTest {
 
     @Test
     @Tag(Tier.FULL)
-    void waitsForTheFollowerWhenTheLastLeaderReturnsWithAnEmptyDisk() throws Exception {
+    void anUncleanElectionPrefersTheFollowerToTheLastLeadersEmptyDisk() throws Exception {
         restartLastLeaderWithAnEmptyDisk();
-
         nodes.start(2);
+        await().atMost(TIMEOUT).until(() -> isUnfencedAsItself(2));
+
+        nodes.commands().run("partitions elect orders --unclean");
 
         await().atMost(TIMEOUT).until(() -> partition("orders").isr().size() == 2);
         assertThat(consume(nodes.node(1), "orders", 0)).containsExactly(value("own", "orders", 0));

@@ -126,8 +126,10 @@ class SyncedPowerCutTest {
         create(new NewTopic("orders", LED_BY_EACH_NODE));
         awaitSynced("orders", true);
         cutPower();
-        for (int id = 1; id <= 2; id++) { // Nothing has synced the directory of an unwritten log.
+        for (int id = 1; id <= 2; id++) { // A new log is listed only after its directory is synced.
             DataFixture.remove(logs(id).resolve("orders-1"));
+            var list = root.resolve("metadata" + id).resolve("quorum/assigned-replicas");
+            Files.writeString(list, Files.readString(list).replaceAll("(?m)^\\S+ 1\n", ""));
         }
 
         startTwoNodes();

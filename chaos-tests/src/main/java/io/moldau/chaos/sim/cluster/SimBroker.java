@@ -119,6 +119,9 @@ public final class SimBroker implements ClusterAccess, ReplicationTransport {
             directory.expectLostRecords();
         }
         dataDir = DataDir.of(directory, node.disk().visibleDisk(), node.disk().thresholds(), 0);
+        if (node.mayLackRecords() && node.formerImage().node(node.id()) == null) {
+            dataDir.markOutdated(); // The disk was replaced.
+        }
         var defaults = context.scenario().compressesBatches() ? STORES_UNCOMPRESSED : DEFAULTS;
         settings = new ConfigService(defaults.withNodeId(node.id()));
         settings.start(image);

@@ -130,6 +130,15 @@ public final class ProblemList {
                 partition);
     }
 
+    /// Adds an offline partition whose last in-sync replica has started without its log.
+    public void addMissingLog(TopicPartition partition) {
+        addPartition(
+                OFFLINE_PARTITIONS,
+                "no leader, because the log is missing on a node that had the latest records",
+                "The node has logged 'log is missing'. Stop it, mount its disk or put the directory back, and start it. If the log is lost for good, run 'moldau partitions elect TOPIC --unclean', which continues without its records",
+                partition);
+    }
+
     /// Adds an offline partition that no node can lead without an unclean election.
     public void addWithoutEligibleReplica(TopicPartition partition) {
         addPartition(

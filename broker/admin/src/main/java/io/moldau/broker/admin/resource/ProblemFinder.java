@@ -190,6 +190,8 @@ public final class ProblemFinder {
                 }
                 if (partition.needsUncleanElection()) {
                     problems.addWithoutEligibleReplica(new TopicPartition(topic.name(), index));
+                } else if (partition.awaitsMissingLog()) {
+                    problems.addMissingLog(new TopicPartition(topic.name(), index));
                 } else if (partition.isComparingLogs()) {
                     problems.addAwaitingReplicas(new TopicPartition(topic.name(), index));
                 } else if (partition.leader() == PartitionImage.NO_LEADER) {

@@ -6,7 +6,6 @@ import io.moldau.log.directory.FutureLog;
 import io.moldau.log.directory.LogName;
 import io.moldau.log.directory.LogTrash;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.PartitionImage;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
@@ -17,15 +16,14 @@ import org.apache.kafka.common.Uuid;
 final class MissingLogs {
     private MissingLogs() {}
 
-    /// Returns a partition for which the node could be elected instead of another replica, although
-    /// it no longer has the log that the previous process had. While a directory is offline, a
-    /// missing log is assumed to be there, and is not created.
+    /// Returns a partition of which the node no longer has the log that an earlier process had.
+    /// While a directory is offline, a missing log is assumed to be there, and is not created.
     static Optional<TopicPartition> findAny(
             List<DataDir> directories, AssignedReplicas assigned, ClusterImage image, int nodeId) {
         for (var topic : image.topicsOn(nodeId)) {
             for (int i = 0; i < topic.partitions().size(); i++) {
                 var name = new TopicPartition(topic.name(), i);
-                if (isCandidate(topic.partitions().get(i), nodeId)
+                if (topic.partitions().get(i).replicas().contains(nodeId)
                         && assigned.contains(topic.id(), i)
                         && !mayExist(new LogName(name, topic.id()), directories)) {
                     return Optional.of(name);
@@ -54,10 +52,6 @@ final class MissingLogs {
     private static boolean hadRecords(DataDir directory, TopicPartition name) {
         var logs = directory.logs();
         return logs != null && logs.hasCheckpointedRecords(name);
-    }
-
-    private static boolean isCandidate(PartitionImage partition, int nodeId) {
-        return partition.replicas().size() > 1 && partition.hasCommittedRecordsOn(nodeId);
     }
 
     static boolean mayExist(LogName log, List<DataDir> directories) {

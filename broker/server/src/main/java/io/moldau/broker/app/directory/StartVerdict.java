@@ -115,17 +115,13 @@ public final class StartVerdict {
             int nodeId,
             AssignedReplicas assigned,
             boolean hasRunWithNewerCopy) {
-        // A power failure can take the directory of a log that was never synced.
-        boolean hasLostPower = !affected.isEmpty();
         if (hasRunWithNewerCopy) {
             distrustSyncs();
             add(config.metadataDir(), "the node has run with a newer copy of it", directories);
         }
         MissingLogs.findAny(directories, assigned, image, nodeId)
                 .ifPresent(partition -> {
-                    if (!hasLostPower) {
-                        distrustSyncs();
-                    }
+                    distrustSyncs();
                     add(
                             config.logDirs().getFirst(),
                             "no log directory has the partition " + partition,
@@ -164,7 +160,7 @@ public final class StartVerdict {
                     .addKeyValue("reason", reason)
                     .addKeyValue(
                             "remedy",
-                            "run 'moldau cluster health', which reports a possible loss in replicated partitions; compare a partition with one replica with what its producers sent")
+                            "run 'moldau cluster health', which reports each partition that is offline or may have lost records")
                     .log(
                             "data directory may lack records; the affected replicas do not count as in sync");
         }

@@ -27,6 +27,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.ElectionType;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -253,6 +256,10 @@ class DataDirectoriesTest {
         int partition = partitionIn(b, "orders");
         var old = Files.move(b, root.resolve("old"));
         try (var node = start(a, b)) {
+            try (var admin = DataFixture.admin(node)) {
+                var lost = Set.of(new TopicPartition("orders", partition));
+                admin.electLeaders(ElectionType.UNCLEAN, lost).all().get();
+            }
             produce(node, "orders", partition, "on the new disk");
         }
 

@@ -1,0 +1,68 @@
+package io.moldau.broker.storage;
+
+import io.moldau.broker.disk.DataDir;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.TopicImage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The replicas whose log this node has had, but does not find. Their logs are not created until an
+/// election has decided about them, so each later start finds them missing again. Thread-safe.
+@NullMarked
+final class MissingReplicas {
+    private static final Logger LOGGER = LoggerFactory.getLogger(MissingReplicas.class);
+
+    private final Set<AssignedReplicas.Id> missing = ConcurrentHashMap.newKeySet();
+
+    /// Returns the replicas that must have a log at the start. After the replacement of a
+    /// directory, the list may be lost or outdated too, so these are all replicas of the node.
+    ///
+    /// Internal topics have their state in the quorum, and so lose nothing with a log.
+    static Map<AssignedReplicas.Id, TopicPartition> expected(
+            int nodeId, ClusterImage image, AssignedReplicas assigned, List<DataDir> directories) {
+        boolean expectsAll =
+                image.node(nodeId) != null && directories.stream().anyMatch(DataDir::isOutdated);
+        var expected = new HashMap<AssignedReplicas.Id, TopicPartition>();
+        var trashed = image.trash().all().stream().map(each -> each.topic());
+        for (TopicImage topic : Stream.concat(image.topicsOn(nodeId).stream(), trashed).toList()) {
+            for (int i = 0; !topic.internal() && i < topic.partitions().size(); i++) {
+                var id = new AssignedReplicas.Id(topic.id(), i);
+                if (topic.partitions().get(i).replicas().contains(nodeId)
+                        && (expectsAll || assigned.wasStored(id))) {
+                    expected.put(id, new TopicPartition(topic.name(), i));
+                }
+            }
+        }
+        return expected;
+    }
+
+    void add(Map<AssignedReplicas.Id, TopicPartition> replicas) {
+        if (missing.addAll(replicas.keySet())) {
+            LOGGER.atError()
+                    .addKeyValue("partition", replicas.values().iterator().next())
+                    .addKeyValue("partitions", replicas.size())
+                    .addKeyValue(
+                            "remedy",
+                            "if 'moldau cluster health' lists it, restart this node with its disk mounted and in log.dirs, or accept the loss with 'moldau partitions elect TOPIC --unclean'")
+                    .log(
+                            "log is missing; the partition is offline unless another replica has its records");
+        }
+    }
+
+    boolean contains(Uuid topicId, int partition) {
+        return !missing.isEmpty() && missing.contains(new AssignedReplicas.Id(topicId, partition));
+    }
+
+    void remove(Uuid topicId, int partition) {
+        missing.remove(new AssignedReplicas.Id(topicId, partition));
+    }
+}
