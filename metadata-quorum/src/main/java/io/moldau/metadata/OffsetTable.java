@@ -221,6 +221,7 @@ public final class OffsetTable implements CommittedOffsets {
         block.read((topicId, rows) -> {
             var topic = image.topic(topicId);
             if (topic != null && topic.hasPartition(rows.partition(0))) {
+                OffsetsBeyondLog.lowerLate(rows, topic, image);
                 put(block.group(), topic.name(), topic.id(), rows, topic.partitions().size());
             }
         });

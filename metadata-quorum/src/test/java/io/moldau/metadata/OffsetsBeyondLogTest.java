@@ -77,4 +77,15 @@ class OffsetsBeyondLogTest {
         assertThat(state.image().shareGroups().group("s").partitions(id(1)).get(0))
                 .isEqualTo(new SharePartitionImage(1, 0, 5, kept));
     }
+
+    @ParameterizedTest
+    @CsvSource({"20, 0, 10", "7, 0, 7", "20, 2, 20", "20, -1, 20"})
+    void aLaterCommitIsLoweredIfItsEpochShowsThatItFollowsLostRecords(
+            long offset, int leaderEpoch, long expected) {
+        loseRecords();
+
+        state.apply(commit(offset, leaderEpoch));
+
+        assertThat(state.offsets().get("g", "t", 0).offset()).isEqualTo(expected);
+    }
 }
