@@ -57,6 +57,11 @@ public final class FakeConnection implements ClientConnection {
     public void clientSoftware(String name, String version) {}
 
     @Override
+    public String clientSoftwareName() {
+        return "test";
+    }
+
+    @Override
     public Runnable onEnd(Runnable task) {
         return () -> {};
     }
