@@ -58,26 +58,41 @@ public final class StrayRecords {
         return SegmentNames.parse(name, SegmentNames.LOG);
     }
 
+    /// What [#forEach] has left out, besides aborted and deleted records.
+    ///
+    /// @param openRecords the number of records whose transaction has no marker in the directory
+    /// @param corruptSegments those that were read only up to a corrupt or incomplete batch
+    public record Skipped(long openRecords, List<Path> corruptSegments) {}
+
     /// Passes the records to `action` in offset order, except those of aborted and open
     /// transactions.
-    ///
-    /// @return the segments that were read only up to a corrupt or incomplete batch
-    public static List<Path> forEach(StrayLog stray, Consumer<Record> action) throws IOException {
-        return read(
-                stray.path(),
-                0,
-                (record, outcome) -> {
-                    if (outcome == Outcome.NO_TRANSACTION || outcome == Outcome.COMMITTED) {
-                        action.accept(record);
-                    }
-                    return true;
-                });
+    public static Skipped forEach(StrayLog stray, Consumer<Record> action) throws IOException {
+        long[] open = {0};
+        var corrupt =
+                read(
+                        stray.path(),
+                        TruncatedRecords.read(Disk.system(), stray.path())
+                                .map(TruncatedRecords::firstOffset)
+                                .orElse(0L),
+                        (record, outcome) -> {
+                            switch (outcome) {
+                                case NO_TRANSACTION, COMMITTED -> action.accept(record);
+                                case OPEN -> open[0]++;
+                                case ABORTED -> {}
+                            }
+                            return true;
+                        });
+        return new Skipped(open[0], corrupt);
     }
 
-    /// Like [#forEach], for all records from an offset on.
+    /// Visits all records from an offset on, except those that were deleted before the log was set
+    /// aside.
+    ///
+    /// @return the segments that were read only up to a corrupt or incomplete batch
     public static List<Path> read(Path directory, long fromOffset, Visitor visitor)
             throws IOException {
-        var reader = new StrayRecords(directory, fromOffset);
+        long startOffset = StrayStartFile.read(Disk.system(), directory);
+        var reader = new StrayRecords(directory, Math.max(fromOffset, startOffset));
         try {
             return reader.scan(batch -> reader.visit(batch, visitor));
         } catch (UncheckedIOException e) {

@@ -38,9 +38,7 @@ import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.AbstractRecords;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -196,11 +194,7 @@ public final class ProduceCommand extends MoldauCommand {
 
     /// Reports each invalid line, up to a limit.
     private int dryRun(Properties properties) throws Exception {
-        TopicLimits limits;
-        try (var admin = client.ownAdmin()) {
-            limits = TopicLimits.of(admin, topic);
-        }
-        boolean isCompressed = !"none".equals(properties.get("compression.type"));
+        var limits = TopicLimits.of(client, topic, properties);
         long valid = 0;
         int invalid = 0;
         try (var in = source.open()) {
@@ -213,7 +207,7 @@ public final class ProduceCommand extends MoldauCommand {
                     }
                     if (!input.isUncommitted()) {
                         var record = record(limits::partitionCount, input);
-                        limits.check(record, isCompressed ? 0 : batchBytes(record));
+                        limits.check(record);
                         retention.add(record);
                         valid++;
                     }
@@ -243,16 +237,9 @@ public final class ProduceCommand extends MoldauCommand {
         return ExitStatus.OK;
     }
 
-    private static int batchBytes(ProducerRecord<byte[], byte[]> record) {
-        return DefaultRecordBatch.sizeInBytes(
-                List.of(
-                        new SimpleRecord(
-                                0, record.key(), record.value(), record.headers().toArray())));
-    }
-
-    private int produce(Properties properties) throws IOException {
+    private int produce(Properties properties) throws Exception {
         try (var producer = ByteClients.producer(properties)) {
-            long total = source.isRepeatable() ? check(producer) : -1;
+            long total = source.isRepeatable() ? check(producer, properties) : -1;
             try (var in = source.open();
                     var leaders = new ProducerLeaderWatch(session(), producer, topic, partition)) {
                 send(producer, leaders, reader(in), total);
@@ -312,7 +299,9 @@ public final class ProduceCommand extends MoldauCommand {
     }
 
     /// Reads the whole file, and returns the number of records to send.
-    private long check(KafkaProducer<byte[], byte[]> producer) throws IOException {
+    private long check(KafkaProducer<byte[], byte[]> producer, Properties properties)
+            throws Exception {
+        var limits = TopicLimits.find(client, topic, properties);
         try (var in = source.open()) {
             var reader = reader(in);
             long count = 0;
@@ -320,6 +309,7 @@ public final class ProduceCommand extends MoldauCommand {
                 for (var input = reader.next(); input != null; input = reader.next()) {
                     var record = record(() -> producer.partitionsFor(topic).size(), input);
                     if (!input.isUncommitted()) {
+                        limits.ifPresent(each -> each.check(record));
                         retention.add(record);
                         count++;
                     }

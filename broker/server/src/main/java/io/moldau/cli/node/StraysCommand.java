@@ -1,5 +1,6 @@
 package io.moldau.cli.node;
 
+import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.admin.ExportStraysCommand;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
@@ -10,7 +11,9 @@ import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.ProducerLeaderWatch;
 import io.moldau.cli.records.ImportOptions;
+import io.moldau.cli.records.TopicLimits;
 import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
 import io.moldau.env.Disk;
 import io.moldau.env.UnitFormat;
 import io.moldau.log.layout.StrayLog;
@@ -23,6 +26,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -132,7 +136,8 @@ public final class StraysCommand extends CommandGroup {
             description = {
                 "Produce the records of a stray directory to a topic, with their keys, headers and"
                         + " timestamps.",
-                "Aborted and open transactions are skipped. The directory is not changed."
+                "Deleted and aborted records are skipped. So are those of open transactions, and the"
+                        + " exit status is then 1. The topic must exist. The directory is not changed."
             })
     static final class ReplayStray extends MoldauCommand {
         @Mixin private ClientOptions client;
@@ -161,13 +166,11 @@ public final class StraysCommand extends CommandGroup {
                     find(absolute, StrayLog.in(Disk.system(), absolute.resolve("..").normalize()));
             var settings = client.properties(Map.of());
             client.checkConnection(settings);
-            var retention = importOptions.retention(client, topic);
-            var _ = StrayRecords.forEach(stray, record -> retention.add(copyOf(record)));
-            retention.requireKept(this::printNotice);
-            List<Path> corrupt;
+            check(stray, settings);
+            StrayRecords.Skipped skipped;
             try (var producer = ByteClients.producer(settings);
                     var leaders = new ProducerLeaderWatch(session(), producer, topic, partition)) {
-                corrupt =
+                skipped =
                         StrayRecords.forEach(
                                 stray,
                                 record -> {
@@ -179,12 +182,46 @@ public final class StraysCommand extends CommandGroup {
             }
             checkDelivered();
             session().out().println("Produced %s records to %s.".formatted(sent, topic));
-            if (!corrupt.isEmpty()) {
-                throw CliException.failure(
-                        "The rest of each of these segments was skipped after a corrupt or incomplete batch: %s."
-                                .formatted(corrupt));
-            }
+            requireComplete(skipped);
             return ExitStatus.OK;
+        }
+
+        private void check(StrayLog stray, Properties settings) throws Exception {
+            var limits = TopicLimits.of(client, topic, settings);
+            var retention = importOptions.retention(client, topic);
+            var _ =
+                    StrayRecords.forEach(
+                            stray,
+                            record -> {
+                                var copy = copyOf(record);
+                                try {
+                                    limits.check(copy);
+                                } catch (CodecException invalid) {
+                                    throw CliException.failure(
+                                            "Offset %s: %s No record was sent."
+                                                    .formatted(
+                                                            record.offset(), invalid.getMessage()));
+                                }
+                                retention.add(copy);
+                            });
+            retention.requireKept(this::printNotice);
+        }
+
+        private static void requireComplete(StrayRecords.Skipped skipped) {
+            var problems = new ArrayList<String>();
+            if (skipped.openRecords() > 0) {
+                problems.add(
+                        "Skipped %s of transactions whose outcome is not in the directory, and which may have been committed. Keep the directory if no other replica has them."
+                                .formatted(Words.count(skipped.openRecords(), "record")));
+            }
+            if (!skipped.corruptSegments().isEmpty()) {
+                problems.add(
+                        "The rest of each of these segments was skipped after a corrupt or incomplete batch: %s."
+                                .formatted(skipped.corruptSegments()));
+            }
+            if (!problems.isEmpty()) {
+                throw CliException.failure(String.join(" ", problems));
+            }
         }
 
         private ProducerRecord<byte[], byte[]> copyOf(Record record) {

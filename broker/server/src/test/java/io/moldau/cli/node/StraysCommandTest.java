@@ -101,8 +101,7 @@ class StraysCommandTest {
                         transactional(1, 7, "aborted"),
                         transactional(2, 8, "committed"),
                         marker(3, 7, ControlRecordType.ABORT),
-                        marker(4, 8, ControlRecordType.COMMIT),
-                        transactional(5, 8, "open"));
+                        marker(4, 8, ControlRecordType.COMMIT));
         var bytes = new ByteArrayOutputStream();
         batches.forEach(batch -> bytes.writeBytes(Utils.toArray(batch.buffer())));
         Files.write(segment, bytes.toByteArray());
@@ -153,6 +152,54 @@ class StraysCommandTest {
             assertThat(node.commands().run("consume recovered --exit -f %T\\n"))
                     .hasSize(2)
                     .doesNotContain("1000");
+        }
+    }
+
+    private void writeSegment(MemoryRecords... batches) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        List.of(batches).forEach(batch -> bytes.writeBytes(Utils.toArray(batch.buffer())));
+        Files.write(strays.getFirst().resolve("00000000000000000000.log"), bytes.toByteArray());
+    }
+
+    private CommandResult replay(String topic, String bootstrap) {
+        return CommandResult.of(
+                "strays replay %s %s -b %s".formatted(strays.getFirst(), topic, bootstrap));
+    }
+
+    @Test
+    void failsAfterSkippingRecordsWithoutAMarker(@TempDir Path nodeData) throws IOException {
+        writeSegment(
+                MemoryRecords.withRecords(Compression.NONE, record("plain")),
+                transactional(1, 8, "open"));
+
+        try (var node = TestNodes.standalone(nodeData)) {
+            node.commands().run("topics create recovered --partitions 1");
+
+            var result = replay("recovered", node.bootstrap());
+
+            assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
+            assertThat(result.text()).contains("Produced 1 record", "Skipped 1 record");
+            assertThat(node.commands().run("consume recovered --exit")).containsExactly("plain");
+        }
+    }
+
+    @Test
+    void replaysNothingToAMissingTopicOrOneThatRejectsARecord(@TempDir Path nodeData)
+            throws IOException {
+        var keyed = new SimpleRecord(System.currentTimeMillis(), new byte[1], new byte[1]);
+        writeSegment(MemoryRecords.withRecords(Compression.NONE, keyed, record("keyless")));
+
+        try (var node = TestNodes.standalone(nodeData)) {
+            node.commands().run("topics create table -p 1 -c cleanup.policy=compact");
+
+            var mistyped = replay("tabel", node.bootstrap());
+            var compacted = replay("table", node.bootstrap());
+
+            assertThat(mistyped.status()).isEqualTo(ExitStatus.FAILURE);
+            assertThat(String.join(" ", node.commands().run("topics list")))
+                    .doesNotContain("tabel");
+            assertThat(compacted.status()).isEqualTo(ExitStatus.FAILURE);
+            assertThat(compacted.text()).contains("Offset 1", "no key", "No record was sent");
         }
     }
 

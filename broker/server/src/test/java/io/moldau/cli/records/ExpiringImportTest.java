@@ -111,6 +111,22 @@ class ExpiringImportTest {
     }
 
     @Test
+    void aFileThatTheTopicRejectsInPartIsNotSent() throws IOException {
+        run("topics create table -p 1 -c cleanup.policy=compact -c max.message.bytes=1000")
+                .assertSuccess();
+        var input = directory.resolve("table.json");
+
+        for (var invalid : List.of("null", '"' + "k".repeat(2_000) + '"')) {
+            var line = "{\"key\":%s,\"value\":\"v\"}";
+            Files.write(input, List.of(line.formatted("\"k\""), line.formatted(invalid)));
+            var result = run("produce table --format json -i %s", input);
+
+            assertThat(result.status()).isEqualTo(1);
+            assertThat(result.text()).contains("Line 2", "topic table", "No record was sent");
+        }
+    }
+
+    @Test
     void sendsNothingOfARedirectedFile() throws IOException {
         run("topics create redirected -p 1").assertSuccess();
 

@@ -365,9 +365,9 @@ class RecordFormatsTest {
 
     @Test
     void aFailureWithoutAnAcknowledgedRecordSaysSo() throws IOException {
-        api.createTopic("tiny", 1, 1, Map.of("max.message.bytes", "100"));
+        api.createTopic("tiny", 1, 1, Map.of("max.message.bytes", "70"));
 
-        var result = moldau("produce tiny -i " + file("x".repeat(200)));
+        var result = moldau("produce tiny -z gzip -i " + file("x".repeat(200)));
 
         assertThat(result.text()).contains("None of them was acknowledged.");
     }
