@@ -55,7 +55,7 @@ final class SourceSelection {
             names = "--expired",
             paramLabel = "keep|delete",
             description =
-                    "if retention would soon delete restored records: remove that limit from the topic, or accept the deletion (default: restore nothing, or warn if a topic of a cluster loses only some)")
+                    "if retention would soon delete restored records: remove that limit from the topic, or accept the deletion (default: restore nothing)")
     private @Nullable Expired expired;
 
     @Option(

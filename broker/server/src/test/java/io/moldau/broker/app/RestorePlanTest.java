@@ -135,7 +135,8 @@ class RestorePlanTest {
         var restore = "backup restore --topic aging --as ";
 
         assertRejected(run(restore + "aged"), "would delete restored records", "--expired keep");
-        assertThat(rehearse("--backup " + id).assertSuccess())
+        assertRejected(rehearse("--backup " + id), "would delete restored records", "aging");
+        assertThat(rehearse("--expired delete --backup " + id).assertSuccess())
                 .contains("Warning: The oldest records of aging");
         run(restore + "kept --expired keep").assertSuccess();
 
@@ -161,10 +162,11 @@ class RestorePlanTest {
     void recordsAboveTheSizeLimitAreRestoredOnlyWithAChoice() throws Exception {
         run("topics create large -p 1 -c retention.bytes=150000").assertSuccess();
         clients.produce("large", 0, 3);
-        backUp("large");
+        var id = backUp("large");
         var restore = "backup restore --topic large --as larger";
 
         assertRejected(run(restore), "would delete restored records", "retention.bytes");
+        assertRejected(rehearse("--backup " + id), "retention.bytes", "--expired keep");
         run(restore + " --expired keep").assertSuccess();
 
         assertThat(configsOf("larger")).containsEntry("retention.bytes", "-1");

@@ -12,9 +12,6 @@ import org.apache.kafka.common.config.TopicConfig;
 
 /// Finds the topics whose retention would delete records soon after their restore, and applies the
 /// operator's choice. A limit that the request itself sets counts as the choice to delete.
-///
-/// Nearly every cluster has a topic whose oldest records are about to expire, and its restore may
-/// be unattended. That restore therefore needs a choice only for a topic that would become empty.
 final class RetentionCheck {
     private static final int TOPICS_SHOWN = 5;
 
@@ -42,7 +39,6 @@ final class RetentionCheck {
         }
         var configs = topic.configs();
         long oldestMs = Long.MAX_VALUE;
-        long newestMs = Long.MIN_VALUE;
         long largestBytes = 0;
         for (int i = 0; i < topic.logs().size(); i++) {
             var span = topic.content().spans().get(i);
@@ -56,26 +52,19 @@ final class RetentionCheck {
                                     ? partition.getTier().getOldest().getMaxTimestampMs()
                                     : span.firstTimeMs();
                     oldestMs = timeMs < 0 ? oldestMs : Math.min(oldestMs, timeMs);
-                    newestMs = Math.max(newestMs, span.lastTimeMs());
                 }
             }
         }
         var rule = new RetentionRule(name, config.retentionMs(), config.retentionBytes());
-        boolean deletesAll = rule.hasExpiredAt(newestMs, endMs);
         rule.checkAge(oldestMs, nowMs, endMs, "restore")
-                .ifPresent(effect ->
-                        decide(name, TopicConfig.RETENTION_MS_CONFIG, configs, deletesAll, effect));
+                .ifPresent(
+                        effect -> decide(name, TopicConfig.RETENTION_MS_CONFIG, configs, effect));
         rule.checkSize(largestBytes)
                 .ifPresent(effect ->
-                        decide(name, TopicConfig.RETENTION_BYTES_CONFIG, configs, false, effect));
+                        decide(name, TopicConfig.RETENTION_BYTES_CONFIG, configs, effect));
     }
 
-    private void decide(
-            String name,
-            String setting,
-            Map<String, String> configs,
-            boolean deletesAll,
-            String effect) {
+    private void decide(String name, String setting, Map<String, String> configs, String effect) {
         var choice = request.choices().expired();
         if (choice == ExpiredRecords.EXPIRED_KEEP) {
             configs.put(setting, "-1");
@@ -83,8 +72,7 @@ final class RetentionCheck {
                     "%s gets %s=-1, which keeps its restored records. It grows without that limit until you set one with 'moldau configs set topic %s %s=VALUE'."
                             .formatted(name, setting, name, setting));
         } else if (choice == ExpiredRecords.EXPIRED_DELETE
-                || request.configs().containsKey(setting)
-                || (request.isWholeCluster() && !deletesAll)) {
+                || request.configs().containsKey(setting)) {
             warnings.add(effect + " To keep them, restore with --expired keep.");
         } else {
             objections.add(effect);
