@@ -4,6 +4,10 @@ import io.moldau.log.LogConfig;
 import io.moldau.log.LogContext;
 import io.moldau.log.LogLoader;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.layout.OffsetCheckpoint;
+import io.moldau.log.layout.StrayStartFile;
+import java.nio.file.Path;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -30,6 +34,7 @@ record LogOpener(
             boolean expectsLoss) {
         boolean restored = trash.restore(partition, topicId);
         var partitionDirectory = partitionDirectories.getOrCreate(partition, topicId);
+        adoptStrayStart(partition, partitionDirectory);
         long cleaned = checkpoints.cleanedUpTo(partition).orElse(0);
         var loader =
                 new LogLoader(
@@ -67,5 +72,16 @@ record LogOpener(
         }
         log.cleaning().resumeAt(cleaned);
         return log;
+    }
+
+    /// Returns the start offset of a former stray to the checkpoint.
+    private void adoptStrayStart(TopicPartition partition, Path directory) {
+        long startOffset = StrayStartFile.read(context.disk(), directory);
+        if (startOffset > 0) {
+            long highest = Math.max(startOffset, checkpoints.logStart(partition).orElse(0));
+            checkpoints.restore(partition, Map.of(OffsetCheckpoint.LOG_STARTS, highest));
+            context.checkpoint().run();
+            StrayStartFile.delete(context.disk(), directory);
+        }
     }
 }

@@ -4,7 +4,9 @@ import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.LogContext;
 import io.moldau.log.SyncFailure;
+import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.StrayStartFile;
 import io.moldau.log.layout.VerifiedFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -200,6 +202,8 @@ public final class LogTrash {
     ///
     /// @param reason logged for the operator
     public synchronized void markAsStray(Entry entry, String reason) {
+        long startOffset = readOffsets(entry).getOrDefault(OffsetCheckpoint.LOG_STARTS, 0L);
+        StrayStartFile.write(disk, directoryOf(entry), startOffset);
         var renamed = remove(entry, PartitionDirectoryName.STRAY);
         if (disk.exists(renamed)) {
             directories.onStrayFound(renamed);

@@ -4,6 +4,7 @@ import io.moldau.env.AtomicFile;
 import io.moldau.env.Disk;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.PartitionMetadata;
+import io.moldau.log.layout.StrayStartFile;
 import io.moldau.log.segment.AsyncFileDeleter;
 import io.moldau.log.segment.SegmentNames;
 import java.io.IOException;
@@ -192,9 +193,14 @@ final class PartitionDirectories {
 
     /// Renames the partition's directory to a stray one, which only an operator removes.
     Path markAsStray(TopicPartition partition, String reason) {
+        keepStartOffset(partition);
         var stray = rename(partition, PartitionDirectoryName.STRAY);
         onSetAside(partition, stray, reason);
         return stray;
+    }
+
+    private void keepStartOffset(TopicPartition partition) {
+        StrayStartFile.write(disk, of(partition), checkpoints.logStart(partition).orElse(0));
     }
 
     private void onSetAside(TopicPartition partition, Path renamed, String reason) {
@@ -331,6 +337,7 @@ final class PartitionDirectories {
     /// Like [#markAsStray], but the name stays reserved for the partition.
     private void displace(TopicPartition partition, String reason) {
         var stray = newPath(partition, PartitionDirectoryName.STRAY);
+        keepStartOffset(partition);
         forget(partition);
         disk.rename(of(partition), stray);
         onSetAside(partition, stray, reason);
