@@ -17,11 +17,35 @@ final class ImportedOffsets {
     }
 
     static void apply(List<ImportEntry> entries, ClusterImage image, OffsetTable table) {
+        var running = image.backups().restore();
         for (var entry : entries) {
             if (entry instanceof ImportEntry.Offsets offsets) {
-                restore(offsets, image, table);
+                if (running != null && running.getLoadsOffsets()) {
+                    addToRestoredTopic(offsets, running.getPublished(), image, table);
+                } else {
+                    restore(offsets, image, table);
+                }
             }
         }
+    }
+
+    /// Keeps the offsets that groups have committed since the topic appeared.
+    ///
+    /// @param isPublished false if this command creates the topic, which `image` therefore lacks
+    private static void addToRestoredTopic(
+            ImportEntry.Offsets entry, boolean isPublished, ClusterImage image, OffsetTable table) {
+        if (image.shareGroups().group(entry.group()) != null) {
+            return;
+        }
+        var existing = table.withExpired();
+        entry.offsets()
+                .forEach((partition, offset) -> {
+                    if ((!isPublished || image.topic(offset.topicId()) != null)
+                            && existing.get(entry.group(), entry.topic(), partition) == null) {
+                        var rows = CommittedOffsetRows.of(partition, offset);
+                        table.restore(entry.group(), entry.topic(), offset.topicId(), rows);
+                    }
+                });
     }
 
     /// Skips the offsets of deleted topics, which Kafka removes some time after the topic.

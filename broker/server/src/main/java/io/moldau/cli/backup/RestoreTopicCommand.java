@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore",
         description =
-                "Restore one topic into a running cluster, and wait until it exists. It gets a new topic ID and no committed offsets.")
+                "Restore one topic into a running cluster, and wait until it exists. It gets a new topic ID. If it keeps its name, its groups get their offsets from the backup.")
 final class RestoreTopicCommand extends ClusterBackupCommand {
     @Option(
             names = "--topic",

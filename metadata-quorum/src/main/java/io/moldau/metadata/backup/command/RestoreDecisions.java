@@ -7,7 +7,9 @@ import static io.moldau.metadata.backup.command.BackupOutcomes.stale;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.MetadataCommand.LoadRestoredMetadata;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ReplicaHealth;
 import io.moldau.metadata.TopicImage;
@@ -19,6 +21,7 @@ import io.moldau.metadata.decision.SchemaIdDecisions;
 import io.moldau.metadata.decision.TopicDecisions;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.placement.LeaderChoice;
+import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupState;
@@ -31,6 +34,7 @@ import io.moldau.proto.backup.RestoreResult;
 import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -198,15 +202,46 @@ public final class RestoreDecisions {
 
     public static Decision load(LoadRestoredMetadata command, ClusterImage image) {
         var restore = image.backups().restore();
-        if (restore == null
-                || restore.getId() != command.restoreId()
-                || !restore.getPublished()
-                || !restore.getWholeCluster()) {
+        if (restore == null || restore.getId() != command.restoreId()) {
+            return stale(image);
+        }
+        if (restore.getLoadsOffsets()) {
+            return loadPositions(command, image);
+        }
+        if (!restore.getPublished() || !restore.getWholeCluster()) {
             return stale(image);
         }
         var edit = new ImageEdit(image);
         command.entries().forEach(entry -> ImportDecisions.load(entry, image, edit));
         return Decision.done(ConfigDecisions.afterLoad(image, edit.build()));
+    }
+
+    /// Creates a single topic together with its first positions, because a running consumer that
+    /// found the topic without them would start at its end. Replaces no position.
+    private static Decision loadPositions(LoadRestoredMetadata command, ClusterImage image) {
+        var publish = PublishTopics.newBuilder().setRestoreId(command.restoreId()).build();
+        var published = publish(publish, image);
+        if (published.outcome() instanceof Outcome.Rejected) {
+            return published;
+        }
+        var edit = new ImageEdit(published.image());
+        for (var entry : command.entries()) {
+            if (entry instanceof ImportEntry.ShareGroup(var group)
+                    && isNew(group, published.image())) {
+                ImportDecisions.load(entry, published.image(), edit);
+            }
+        }
+        return Decision.done(edit.build());
+    }
+
+    private static boolean isNew(ShareGroupImage loaded, ClusterImage image) {
+        var existing = image.shareGroups().group(loaded.groupId());
+        return existing == null
+                || loaded.topics().keySet().stream()
+                        .allMatch(topicId ->
+                                Collections.disjoint(
+                                        loaded.partitions(topicId).keySet(),
+                                        existing.partitions(topicId).keySet()));
     }
 
     static Decision publish(PublishTopics command, ClusterImage image) {

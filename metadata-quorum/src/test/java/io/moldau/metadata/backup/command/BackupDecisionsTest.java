@@ -7,12 +7,16 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.Impairment;
+import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.share.ShareGroupImage;
+import io.moldau.metadata.share.SharePartitionImage;
 import io.moldau.proto.backup.Adoption;
 import io.moldau.proto.backup.Attempt;
 import io.moldau.proto.backup.Backup;
@@ -35,7 +39,10 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -224,6 +231,36 @@ class BackupDecisionsTest {
         assertThat(accepts(change().setReportRestore(report.setSubject(3)))).isFalse();
 
         assertThat(accepts(change().setReportRestore(report.setSubject(4)))).isTrue();
+    }
+
+    private static MetadataCommand positions(Uuid topicId, long offset) {
+        var committed = new OffsetAndMetadata(offset, -1, "", 1, -1, topicId);
+        var share = SharePartitionImage.startingAt(offset, 1);
+        return new MetadataCommand.LoadRestoredMetadata(
+                3,
+                List.of(
+                        new ImportEntry.Offsets(
+                                "billing", "copy", new TreeMap<>(Map.of(0, committed)), null),
+                        new ImportEntry.ShareGroup(
+                                ShareGroupImage.empty("workers").with(topicId, 0, share))));
+    }
+
+    @Test
+    void aTopicAppearsTogetherWithItsPositionsAndNoneIsReplaced() {
+        var restore = restoreOf(complete()).setLoadsOffsets(true);
+        var topicId = Uuid.fromString(restore.getTopics(0).getTopicId());
+        apply(change().setBeginRestore(restore));
+        assertThat(state.apply(positions(topicId, 4))).isInstanceOf(Outcome.Rejected.class);
+        confirm(1, Images.epoch(1, state.image()));
+        confirm(2, Images.epoch(2, state.image()));
+
+        assertThat(state.apply(positions(topicId, 5))).isInstanceOf(Outcome.Accepted.class);
+        assertThat(state.image().topic("copy")).isNotNull();
+        assertThat(state.apply(positions(topicId, 6))).isInstanceOf(Outcome.Accepted.class);
+
+        assertThat(state.offsets().get("billing", "copy", 0).offset()).isEqualTo(5);
+        var shared = state.image().shareGroups().group("workers").partitions(topicId);
+        assertThat(shared.get(0).startOffset()).isEqualTo(5);
     }
 
     @Test

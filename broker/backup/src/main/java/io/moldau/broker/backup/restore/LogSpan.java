@@ -1,6 +1,5 @@
 package io.moldau.broker.backup.restore;
 
-import io.moldau.broker.backup.format.BackupException;
 import io.moldau.proto.backup.LogBackup;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -163,21 +162,6 @@ final class LogSpan {
     /// Returns the timestamp of the first batch with records, or -1 if there is none.
     long firstTimeMs() throws IOException {
         return isFirstTimeRecorded() ? log.getFirstTimestampMs() : first().timeMs();
-    }
-
-    /// Returns the largest timestamp. For a piece without a recorded one, that is the time of the
-    /// backup. Reads nothing.
-    long lastTimeMs() throws BackupException {
-        long lastMs = log.hasTier() ? log.getTier().getMaxTimestampMs() : -1;
-        for (var piece : objects.pieces()) {
-            lastMs =
-                    Math.max(
-                            lastMs,
-                            piece.maxTimestampMs() == LogObjects.UNKNOWN_TIME
-                                    ? backupBegunMs
-                                    : piece.maxTimestampMs());
-        }
-        return lastMs;
     }
 
     private First first() throws IOException {

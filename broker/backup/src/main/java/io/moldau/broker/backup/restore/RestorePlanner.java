@@ -15,6 +15,7 @@ import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
+import io.moldau.proto.backup.PlannedLog;
 import io.moldau.proto.backup.Restore;
 import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
@@ -92,6 +93,10 @@ public final class RestorePlanner {
         for (var topic : content.topics()) {
             restore.addTopics(planner.plan(topic));
         }
+        var warnings = new ArrayList<>(content.warnings());
+        if (!request.isWholeCluster()) {
+            planner.planPositions(restore, content.logs(), warnings);
+        }
         var planned = restore.build();
         if (planned.getSerializedSize() > PLAN_BYTES_MAX) {
             throw new BackupException(
@@ -102,7 +107,6 @@ public final class RestorePlanner {
             var schemas = SchemaRestore.commands(backup.metadata().image(), planned, planner.image);
             restore.setLoadsSchemas(!schemas.isEmpty() && !request.isWholeCluster());
         }
-        var warnings = new ArrayList<>(content.warnings());
         SpaceCheck.ofNodes(context, planned, content.logs(), warnings);
         if (source.getClusterId().equals(planner.image.clusterId())
                 && planner.image.backups().isUnlisted(planned.getSource())
@@ -114,6 +118,31 @@ public final class RestorePlanner {
             }
         }
         return new RestorePlan(restore.build(), content.logs(), warnings);
+    }
+
+    /// A topic that keeps its name gets the positions of its groups.
+    private void planPositions(
+            Restore.Builder restore, List<PlannedLog> logs, List<String> warnings) {
+        var topic = restore.getTopics(0).toBuilder();
+        if (!topic.getName().equals(request.selector().topic())) {
+            return;
+        }
+        for (var log : logs) {
+            topic.getPartitionsBuilder(log.getPartition())
+                    .getRecordsBuilder()
+                    .setStartOffset(log.getStartOffset())
+                    .setEndOffset(log.getEndOffset());
+        }
+        if (new TopicPositions(backup, topic.build()).isEmpty()) {
+            return;
+        }
+        if (image.supports(FeatureLevel.DURABLE_WRITES)) {
+            restore.setTopics(0, topic).setLoadsOffsets(true);
+        } else {
+            warnings.add(
+                    "The offsets of the groups that read %s are not restored, because the upgrade is not finalized. Before its consumers start, set them with 'moldau groups reset-offsets'."
+                            .formatted(topic.getName()));
+        }
     }
 
     /// A single topic gets a new ID, because the old one may still be in use or in the trash.

@@ -137,7 +137,17 @@ public final class RestoreRunner {
                         SchemaRestore.commands(
                                 read(restore.getSource()).metadata().image(), restore, image));
             }
-            commands.add(commandOf(BackupChange.newBuilder().setPublishTopics(publish)));
+            if (restore.getLoadsOffsets()) {
+                var positions = new TopicPositions(read(restore.getSource()), restore.getTopics(0));
+                for (var entries :
+                        RestoredMetadata.chunks(
+                                positions, context.metadata(), context.clock().wallMs())) {
+                    commands.add(
+                            new MetadataCommand.LoadRestoredMetadata(restore.getId(), entries));
+                }
+            } else {
+                commands.add(commandOf(BackupChange.newBuilder().setPublishTopics(publish)));
+            }
         }
         commands.add(commandOf(end(restore, "", context)));
         return commands;

@@ -5,6 +5,7 @@ import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.ImportEntry;
+import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.proto.backup.Restore;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.config.ConfigResource;
 
-/// The metadata that a restored cluster takes over, besides its topics.
+/// The metadata that a restore takes over, besides its topics.
 ///
 /// It takes no nodes, no members of groups and no transactional IDs. Clients join and initialize
 /// again, and then get producer IDs that the old cluster cannot have assigned.
@@ -65,9 +66,24 @@ final class RestoredMetadata {
         var restored = new RestoredMetadata(backup.metadata().image(), target);
         restored.addSettings();
         restored.addAccess();
-        restored.addShareGroups();
+        new TreeMap<>(restored.source.shareGroups().groups())
+                .values()
+                .forEach(restored::addShareGroup);
         restored.addOffsets(backup.metadata().offsets().withExpired(), nowMs);
         return restored.chunks;
+    }
+
+    /// Like [#chunks(StoredBackup, ClusterImage, long)], for a single topic. Returns at least one
+    /// part, because the first creates the topic.
+    static List<List<ImportEntry>> chunks(
+            TopicPositions positions, MetadataStore target, long nowMs) {
+        var restored = new RestoredMetadata(positions.backup().metadata().image(), target.image());
+        positions.shareGroups().stream()
+                .filter(group -> !target.offsets().contains(group.groupId()))
+                .forEach(restored::addShareGroup);
+        var topic = positions.topic().getName();
+        positions.offsets().forEach((group, all) -> restored.addOffsets(group, topic, all, nowMs));
+        return restored.chunks.isEmpty() ? List.of(List.of()) : restored.chunks;
     }
 
     private void add(ImportEntry entry, long sizeBytes) {
@@ -110,19 +126,17 @@ final class RestoredMetadata {
         source.acls().sorted().forEach(acl -> add(new ImportEntry.Acl(acl), ENTRY_BYTES));
     }
 
-    private void addShareGroups() {
-        for (var group : new TreeMap<>(source.shareGroups().groups()).values()) {
-            new TreeMap<>(group.topics())
-                    .forEach((topicId, partitions) ->
-                            new TreeMap<>(partitions)
-                                    .forEach((index, state) ->
-                                            add(
-                                                    new ImportEntry.ShareGroup(
-                                                            ShareGroupImage.empty(group.groupId())
-                                                                    .with(topicId, index, state)),
-                                                    (long) OFFSET_BYTES
-                                                            * (state.ranges().size() + 4))));
-        }
+    private void addShareGroup(ShareGroupImage group) {
+        new TreeMap<>(group.topics())
+                .forEach((topicId, partitions) ->
+                        new TreeMap<>(partitions)
+                                .forEach((index, state) ->
+                                        add(
+                                                new ImportEntry.ShareGroup(
+                                                        ShareGroupImage.empty(group.groupId())
+                                                                .with(topicId, index, state)),
+                                                (long) OFFSET_BYTES
+                                                        * (state.ranges().size() + 4))));
     }
 
     private static OffsetAndMetadata renewed(OffsetAndMetadata old, long nowMs) {
@@ -141,25 +155,24 @@ final class RestoredMetadata {
             offsets.all(group)
                     .forEach((partition, old) ->
                             byTopic.computeIfAbsent(partition.topic(), _ -> new TreeMap<>())
-                                    .put(
-                                            partition.partition(),
-                                            old.isExpired() ? old : renewed(old, nowMs)));
-            byTopic.forEach((topic, all) ->
-                    all.entrySet().stream()
-                            .gather(Gatherers.windowFixed(OFFSETS_PER_ENTRY))
-                            .forEach(window -> {
-                                var some = new TreeMap<Integer, OffsetAndMetadata>();
-                                window.forEach(each -> some.put(each.getKey(), each.getValue()));
-                                add(
-                                        new ImportEntry.Offsets(group, topic, some, null),
-                                        group.length()
-                                                + topic.length()
-                                                + some.values().stream()
-                                                        .mapToLong(each ->
-                                                                OFFSET_BYTES
-                                                                        + each.metadata().length())
-                                                        .sum());
-                            }));
+                                    .put(partition.partition(), old));
+            byTopic.forEach((topic, all) -> addOffsets(group, topic, all, nowMs));
         }
+    }
+
+    private void addOffsets(
+            String group, String topic, SortedMap<Integer, OffsetAndMetadata> all, long nowMs) {
+        all.entrySet().stream()
+                .gather(Gatherers.windowFixed(OFFSETS_PER_ENTRY))
+                .forEach(window -> {
+                    var some = new TreeMap<Integer, OffsetAndMetadata>();
+                    long sizeBytes = (long) group.length() + topic.length();
+                    for (var each : window) {
+                        var old = each.getValue();
+                        some.put(each.getKey(), old.isExpired() ? old : renewed(old, nowMs));
+                        sizeBytes += OFFSET_BYTES + old.metadata().length();
+                    }
+                    add(new ImportEntry.Offsets(group, topic, some, null), sizeBytes);
+                });
     }
 }
