@@ -453,6 +453,7 @@ public final class LogDirectory implements AutoCloseable {
     public Path markAsStray(PartitionLog log, String reason) {
         synchronized (lockFor(log.partition())) {
             log.deferredOps().runPending();
+            checkpoints.retain(log); // The stray takes the start offset from there.
             logs.remove(log.partition(), log);
             release(log);
             journal.settleBeforeRename(log.directory());

@@ -61,6 +61,17 @@ class TrimmedStrayTest {
     }
 
     @Test
+    void openLogLosesItsDeletedRecords() throws IOException {
+        var log = directory.openLog(PARTITION, TOPIC_ID, LogConfig.defaults());
+        log.updateHighWatermark(3);
+        log.advanceLogStart(3);
+
+        directory.markAsStray(log, "a test");
+
+        assertThat(offsetsInTheStray()).isEmpty();
+    }
+
+    @Test
     void closedLogLosesItsDeletedRecords() throws IOException {
         directory.markAsStray(PARTITION, "a test");
 
