@@ -77,7 +77,7 @@ class MutantTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = Mode.EXCLUDE, names = "TRUSTS_OPEN_CONNECTIONS") // In NamedScenarioTest.
     void detectsTransactionMutant(TransactionMutant mutant) {
         assertDetected(mutant, OptionalWorkload.TRANSACTIONS::isIn);
     }

@@ -58,6 +58,15 @@ class NamedScenarioTest {
         assertThat(failure).get().asString().contains(mutant.violation());
     }
 
+    @ParameterizedTest
+    @Tag(Tier.FULL)
+    @EnumSource(names = {"SERVES_REPLACED_CONNECTIONS", "TRUSTS_OPEN_CONNECTIONS"})
+    void detectsALateRequestInALaterTransaction(TransactionMutant mutant) {
+        var failure = firstFailure(NamedScenario.KEPT_EPOCHS_WITH_DELAYED_REQUESTS, mutant);
+
+        assertThat(failure).get().asString().contains("delayed");
+    }
+
     @Test
     @Tag(Tier.FULL)
     void detectsAnElectionThatDoesNotCompareLogs() {

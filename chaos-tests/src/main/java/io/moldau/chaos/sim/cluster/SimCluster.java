@@ -1,5 +1,6 @@
 package io.moldau.chaos.sim.cluster;
 
+import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.chaos.sim.controller.SimController;
 import io.moldau.chaos.sim.invariant.ReplicaView;
 import io.moldau.chaos.sim.invariant.ReplicationChecker;
@@ -143,6 +144,13 @@ public final class SimCluster {
             commands.add(register);
             commands.add(new UnfenceNode(id, id));
         }
+        var allNodes = new ConfigResource(ConfigResource.Type.BROKER, "");
+        var minIsr = List.of(ConfigChange.set(MIN_ISR, Integer.toString(scenario.minIsr())));
+        commands.add(
+                new AlterConfigs(
+                        allNodes,
+                        ReplicationDefaults.withMarks(allNodes, minIsr, ClusterImage.empty()),
+                        false));
         if (scenario.hasTiering()
                 || scenario.hasBackups()
                 || scenario.has(SimFault.POWER_CUT)
@@ -151,12 +159,6 @@ public final class SimCluster {
         }
         // Reserves the IDs that non-transactional producers choose for themselves.
         commands.add(new AllocateProducerIds(1, 1));
-        var clusterMinIsr = ConfigChange.set(MIN_ISR, Integer.toString(scenario.minIsr()));
-        commands.add(
-                new AlterConfigs(
-                        new ConfigResource(ConfigResource.Type.BROKER, ""),
-                        List.of(clusterMinIsr),
-                        false));
         var assignment = randomAssignment(scenario, scenario.partitions(), random);
         commands.add(dataTopicCommand(scenario, FIRST_TOPIC_ID, assignment));
         if (scenario.groups() > 0) {
