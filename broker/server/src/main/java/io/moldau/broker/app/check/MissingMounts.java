@@ -34,6 +34,18 @@ public record MissingMounts(Path fstab, Path mountTable) {
             return options.contains("bind") || options.contains("rbind");
         }
 
+        /// The table has no subvolume ID, so any subvolume matches one.
+        boolean namesSubvolumeOf(Mount mount) {
+            return mount.type().equals("btrfs")
+                    && options.stream()
+                            .anyMatch(option ->
+                                    option.startsWith("subvolid=")
+                                            || (option.startsWith("subvol=")
+                                                    && isSamePath(
+                                                            option.substring("subvol=".length()),
+                                                            mount.source())));
+        }
+
         boolean keepsData() {
             return !DataLocation.IN_MEMORY.contains(type)
                     && !type.equals("swap")
@@ -102,7 +114,7 @@ public record MissingMounts(Path fstab, Path mountTable) {
         if (mount == null || depth > DEPTH_MAX) {
             return Optional.empty(); // In a chroot, the table can lack the root.
         }
-        int mountedLength = withoutPlaceholders(mount, mounts).point().length();
+        int mountedLength = withoutPlaceholders(mount, entries, mounts).point().length();
         record Expected(Entry entry, Path point) {}
         // An entry for a parent of the mount that the directory is on does not affect it.
         var expected =
@@ -134,13 +146,20 @@ public record MissingMounts(Path fstab, Path mountTable) {
     }
 
     /// Skips the mounts that add no file system: the trigger of an automount that has failed, and a
-    /// directory that is mounted on itself, as by systemd's `ReadWritePaths`.
-    private static Mount withoutPlaceholders(Mount mount, List<Mount> mounts) {
+    /// directory that is mounted on itself, as by systemd's `ReadWritePaths`. A nested btrfs
+    /// subvolume looks like the latter, but its entry names it.
+    private static Mount withoutPlaceholders(Mount mount, List<Entry> entries, List<Mount> mounts) {
+        if (entries.stream()
+                .anyMatch(entry ->
+                        isSamePath(entry.point(), mount.point())
+                                && entry.namesSubvolumeOf(mount))) {
+            return mount;
+        }
         return mounts.stream()
                 .filter(parent -> parent.id().equals(mount.parentId()) && !parent.equals(mount))
                 .filter(parent -> mount.type().equals("autofs") || isOnItself(mount, parent))
                 .findFirst()
-                .map(parent -> withoutPlaceholders(parent, mounts))
+                .map(parent -> withoutPlaceholders(parent, entries, mounts))
                 .orElse(mount);
     }
 
@@ -149,9 +168,14 @@ public record MissingMounts(Path fstab, Path mountTable) {
             return false;
         }
         var covered = parent.source() + "/" + mount.point().substring(parent.point().length());
-        return (covered + "/")
+        return isSamePath(covered, mount.source());
+    }
+
+    /// Ignores leading, trailing and repeated slashes.
+    private static boolean isSamePath(String one, String other) {
+        return ("/" + one + "/")
                 .replaceAll("/+", "/")
-                .equals((mount.source() + "/").replace("//", "/"));
+                .equals(("/" + other + "/").replaceAll("/+", "/"));
     }
 
     /// Returns empty for a name that the locale cannot encode, which no data directory has. A mount

@@ -71,6 +71,26 @@ class MissingMountsTest {
         assertThat(find(directory, fstab, ROOT + mounts)).isEmpty();
     }
 
+    /// As in SUSE without snapshots, the subvolume is mounted where the root has it anyway.
+    @ParameterizedTest
+    @CsvSource({
+        "subvol=/top@/var, false",
+        "'noatime,subvol=top@/var/', false",
+        "subvolid=258, false",
+        "subvol=/other, true",
+        "defaults, true"
+    })
+    void tellsANestedSubvolumeFromAPlaceholder(String options, boolean isMissing)
+            throws IOException {
+        var mounts =
+                "1 0 0:29 /top / rw - btrfs /dev/sda2 rw;2 1 0:29 /top@/var @/var rw - btrfs /dev/sda2 rw;"
+                        + "3 2 0:29 /top@/var/moldau @/var/moldau rw - btrfs /dev/sda2 rw";
+        var fstab = "UUID=1 @/var btrfs " + options;
+
+        assertThat(find("@/var/a", fstab, mounts).isPresent()).isEqualTo(isMissing);
+        assertThat(find("@/var/moldau", fstab, mounts).isPresent()).isEqualTo(isMissing);
+    }
+
     @Test
     void namesAMissingBindMount() throws IOException {
         assertThat(find("@/data", "/srv/a @/data none bind", ROOT).orElseThrow())
