@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 /// The conditions of [IntendedDifferences] that relate several fields, or refer to [RequestFacts].
 final class DifferenceConditions {
     private static final int OFFSET_METADATA_CHARS_MAX = 4096;
+    private static final int MARKER_HEADER_BYTES = 17;
 
     private static final Pattern LAST_OFFSET = Pattern.compile("offsets \\d+ to (\\d+)");
 
@@ -23,6 +24,11 @@ final class DifferenceConditions {
 
     static boolean isLower(ResponseDifference difference) {
         return Long.parseLong(difference.actual()) < Long.parseLong(difference.expected());
+    }
+
+    static boolean isLargerByMarkerHeaders(ResponseDifference difference) {
+        long bytes = Long.parseLong(difference.actual()) - Long.parseLong(difference.expected());
+        return bytes > 0 && bytes % MARKER_HEADER_BYTES == 0;
     }
 
     static boolean isMessageOfError(ResponseDifference difference) {

@@ -40,6 +40,9 @@ class IntendedDifferencesTest {
         "STREAMS_GROUP_HEARTBEAT, (not created again), (nothing), true, '', false",
         "STREAMS_GROUP_HEARTBEAT, member_epoch, 2, 3, (not created again), false",
         "FETCH, high_watermark, -1, 7, '', false",
+        "DESCRIBE_LOG_DIRS, partitions[0].partition_size, 300, 334, '', true",
+        "DESCRIBE_LOG_DIRS, partitions[0].partition_size, 300, 330, '', false",
+        "DESCRIBE_LOG_DIRS, partitions[0].partition_size, 334, 300, '', false",
         "DESCRIBE_CONFIGS, results[4/1].configs[a].value, 1, 2, '', true",
         "DESCRIBE_CONFIGS, results[4/1].configs[a].error_code, NONE, INVALID_CONFIG, '', false"
     })
@@ -81,6 +84,40 @@ class IntendedDifferencesTest {
         var request = Map.of("max_records", "2", "(delivery limit)", "2");
 
         assertThat(isExplained(ApiKeys.SHARE_FETCH, 1, field, kafka, moldau, request))
+                .isEqualTo(isIntended);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "100, COMMIT, records, 22 bytes of a batch, 5 bytes of a batch, true",
+        "100, ABORT, records, 22 bytes of a batch, 5 bytes of a batch, false",
+        "1000, COMMIT, records[1], offsets 2 to 2, (nothing), true",
+        "1000, COMMIT, records[1], (nothing), offsets 2 to 2, false",
+        "1048576, COMMIT, records[1], offsets 2 to 2, (nothing), false"
+    })
+    void onlyACommitMarkerMayShortenALimitedFetch(
+            String limit,
+            String marker,
+            String field,
+            String kafka,
+            String moldau,
+            boolean isIntended) {
+        var request = Map.of("max_bytes", limit);
+        var response =
+                Map.of("partitions[0].records[0]", "offsets 1 to 1: 1 %s=6".formatted(marker));
+        var difference =
+                new ResponseDifference(
+                        ApiKeys.FETCH,
+                        (short) 12,
+                        "partitions[0]." + field,
+                        kafka,
+                        moldau,
+                        request,
+                        response,
+                        request,
+                        response);
+
+        assertThat(IntendedDifferences.unexplained(List.of(difference)).isEmpty())
                 .isEqualTo(isIntended);
     }
 

@@ -3,6 +3,7 @@ package io.moldau.chaos.differential;
 import static io.moldau.chaos.differential.DifferenceConditions.fact;
 import static io.moldau.chaos.differential.IntendedDifferences.ERROR;
 import static io.moldau.chaos.differential.IntendedDifferences.NOTHING;
+import static io.moldau.chaos.differential.IntendedDifferences.NUMBER;
 import static io.moldau.chaos.differential.IntendedDifferences.SOMETHING;
 import static io.moldau.chaos.differential.IntendedDifferences.byDesign;
 import static io.moldau.chaos.differential.IntendedDifferences.safer;
@@ -11,6 +12,11 @@ import java.util.List;
 
 /// The entries of [IntendedDifferences] that concern transactions.
 final class TransactionDifferences {
+    /// A fetch whose byte limit can end the records at another place, because of a commit marker.
+    private static final String LIMITED_WITH_COMMIT = "max_bytes=\\d{1,4}\\b.* => .* COMMIT=";
+
+    private static final String PARTIAL_BATCH = "\\d+ bytes of a batch|" + NOTHING;
+
     private TransactionDifferences() {}
 
     static List<IntendedDifferences.Entry> all() {
@@ -93,7 +99,20 @@ final class TransactionDifferences {
                                 "A delayed request of transaction version 1 does not apply to a later transaction. Its connection is closed if the producer has a newer one, and after an abort or a change of the coordinator, the first request gets a retriable error.")
                         .withoutRule("Produce"),
                 byDesign("A commit marker has the record header `decided`, and is 17 bytes longer.")
-                        .withoutRule("Fetch"),
+                        .rule(
+                                "Fetch",
+                                LIMITED_WITH_COMMIT,
+                                ".*\\.records\\[\\d+]",
+                                "offsets .*",
+                                NOTHING)
+                        .rule(
+                                "Fetch",
+                                LIMITED_WITH_COMMIT,
+                                ".*\\.records",
+                                PARTIAL_BATCH,
+                                PARTIAL_BATCH)
+                        .rule("DescribeLogDirs", ".*partition_size", NUMBER, NUMBER)
+                        .when(DifferenceConditions::isLargerByMarkerHeaders),
                 byDesign(
                                 "A deleted topic is removed from open transactions, so a new topic with its name gets no marker.")
                         .rule("DescribeTransactions", ".*topics\\[c\\]", SOMETHING, NOTHING)

@@ -56,7 +56,7 @@ class DumpLogIT {
         // then
         assertThat(dumped)
                 .contains("endTxnMarker: ABORT coordinatorEpoch: 4")
-                .contains("endTxnMarker: COMMIT coordinatorEpoch: 4")
+                .contains("headerKeys: [decided] endTxnMarker: COMMIT coordinatorEpoch: 4")
                 .contains("payload: value 0")
                 .contains("producerId: 7 firstOffset: ")
                 .contains("producerId: 8 producerEpoch: 1")
@@ -97,7 +97,8 @@ class DumpLogIT {
     }
 
     private static void appendMarker(PartitionLog log, long producerId, int epoch, boolean commit) {
-        log.appendMarker(new TxnEndMarker(producerId, (short) epoch, 4, commit), EPOCH, NOW);
+        var marker = new TxnEndMarker(producerId, (short) epoch, 4, commit, commit ? NOW : 0);
+        log.appendMarker(marker, EPOCH, NOW);
     }
 
     private SimpleRecord[] records(int count) {
