@@ -12,6 +12,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.Confirmation;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
+import io.moldau.env.HostPort;
 import io.moldau.env.UnitFormat;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.decision.FeatureLevelException;
@@ -119,7 +120,14 @@ public final class RecoverCommand extends FormattedCommand {
 
     /// The running nodes would exit when they reach the recovered one, which has older metadata.
     private static void requireNoLeader(BrokerConfig config, ClusterImage image) {
-        var leader = RunningQuorum.findLeader(config, image);
+        Optional<HostPort> leader;
+        try {
+            leader = RunningQuorum.findLeader(config, image);
+        } catch (InvalidSettingException _) {
+            throw new CliException(
+                    ExitStatus.BAD_SETTING,
+                    "Cannot ask whether the cluster still runs, because the credentials for the port between nodes are missing or unusable, so nothing was changed. Run the command with the node's settings and variables, such as MOLDAU_CLUSTER_SECRET; 'moldau check' tests them. If they are lost, stop all other nodes, and run it with only --data and --override cluster.protection=none.");
+        }
         if (leader.isPresent()) {
             throw CliException.failure(
                     "The cluster %s still runs and has a quorum leader at %s, so nothing was changed. To return this node to it, start the node, after 'moldau recover --rejoin' if its metadata is obsolete. To recover anyway, stop all other nodes. A copy of the cluster must not be able to reach the original."

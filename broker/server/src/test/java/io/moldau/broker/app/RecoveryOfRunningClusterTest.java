@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.CommandResult;
+import io.moldau.cli.common.ExitStatus;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -39,5 +40,28 @@ class RecoveryOfRunningClusterTest {
             nodes.kill(1);
             CommandResult.of(recover).assertSuccess();
         }
+    }
+
+    @Test
+    void aRecoveryWithoutTheClusterSecretSaysHowToGoOn() throws Exception {
+        try (var nodes = new InProcessNodes()) {
+            nodes.startAll(
+                    2,
+                    id -> {
+                        var settings = new HashMap<>(nodes.joinSettings(id, 2));
+                        settings.put("cluster.secret", "0123456789abcdef0123456789abcdef");
+                        return DataFixture.settings(settings, directory.resolve("data" + id));
+                    });
+            await().until(() -> nodes.areReady(2));
+            nodes.kill(2);
+            nodes.kill(1);
+        }
+        var recover = "recover --yes --data " + directory.resolve("data1");
+
+        var result = CommandResult.of(recover);
+
+        assertThat(result.text()).contains("nothing was changed", "MOLDAU_CLUSTER_SECRET");
+        assertThat(result.status()).isEqualTo(ExitStatus.BAD_SETTING);
+        CommandResult.of(recover + " --override cluster.protection=none").assertSuccess();
     }
 }
