@@ -58,6 +58,16 @@ public record Links(
         return linked != null && isCopy(linked);
     }
 
+    /// Returns the leader epoch below which the topic's batches have the epochs of a link's source,
+    /// or 0 if none have. Such an epoch does not tell when this cluster appended the batch.
+    public int copiedEpochEnd(String topic) {
+        var linked = topic(topic);
+        if (linked == null) {
+            return 0;
+        }
+        return isCopy(linked) ? Integer.MAX_VALUE : linked.getPromotedEpoch();
+    }
+
     public static boolean isCopy(LinkedTopic topic) {
         return topic.getState() == State.COPYING || topic.getState() == State.FAILED;
     }

@@ -287,7 +287,8 @@ public final class ReplicaManager {
                 ImageNodeEpochs.of(nodeId, name, source),
                 minIsr,
                 isBalancerMove,
-                topic == null ? null : source.tieredLogs().log(topic.id(), name.partition()));
+                topic == null ? null : source.tieredLogs().log(topic.id(), name.partition()),
+                source.links().copiedEpochEnd(name.topic()));
     }
 
     private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {

@@ -62,7 +62,7 @@ final class ComparisonParticipant {
         }
         if (comparison == null
                 || !image.isComparingLogs()
-                || lacksCurrentReport(comparison, image)) {
+                || lacksCurrentReport(comparison, view)) {
             reportedEpoch = image.leaderEpoch();
             reportedAtMs = context.nowMs();
             context.peers().reportLog(new ComparedPartition(id(), reportedEpoch), report(view));
@@ -79,19 +79,20 @@ final class ComparisonParticipant {
         }
         var log = logHandle.log();
         var range = rangeOf(log, view).withLostUpTo(lostUpTo(log));
-        return isReplaced(log, view.image()) ? range.asMissing() : range;
+        return isReplaced(log, view) ? range.asMissing() : range;
     }
 
     /// Returns true if the log has records that an election has given up. Its disk was absent then,
     /// so the log that has been written since is elsewhere, for example below the mount point. A
     /// link copies the same records again, with their epochs.
-    private static boolean isReplaced(PartitionLog log, PartitionImage image) {
-        var loss = image.possibleLoss();
+    private static boolean isReplaced(PartitionLog log, PartitionView view) {
+        var loss = view.image().possibleLoss();
         if (loss == null || loss.isRuledOut() || log.logEndOffset() <= loss.endOffset()) {
             return false;
         }
         int epoch = log.epochOf(log.logEndOffset() - 1).orElse(-1);
-        return epoch >= ForeignEpochs.end(image) && epoch < loss.leaderEpoch();
+        return epoch >= Math.max(ForeignEpochs.end(view.image()), view.copiedEpochEnd())
+                && epoch < loss.leaderEpoch();
     }
 
     private boolean hasLoss() {
@@ -151,20 +152,20 @@ final class ComparisonParticipant {
     }
 
     /// Returns true until the metadata has a report that matches the log.
-    boolean needsTicks(PartitionImage image) {
-        var comparison = image.comparison();
+    boolean needsTicks(PartitionView view) {
+        var comparison = view.image().comparison();
         return comparison != null
-                && image.isComparingLogs()
-                && lacksCurrentReport(comparison, image);
+                && view.image().isComparingLogs()
+                && lacksCurrentReport(comparison, view);
     }
 
-    private boolean lacksCurrentReport(LogComparison comparison, PartitionImage image) {
+    private boolean lacksCurrentReport(LogComparison comparison, PartitionView view) {
         var known = comparison.reportOf(context.nodeId());
         if (known == null || logHandle.isMissing()) {
             return known == null || !known.log().equals(LogRange.MISSING);
         }
         return !logHandle.isOpen()
-                || (known.log().isMissing() && !isReplaced(logHandle.log(), image))
+                || (known.log().isMissing() && !isReplaced(logHandle.log(), view))
                 || known.log().endOffset() != logHandle.log().logEndOffset();
     }
 

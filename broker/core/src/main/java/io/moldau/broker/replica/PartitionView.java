@@ -11,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 /// @param isBalancerMove true during a reassignment that the balancer has started
 /// @param tier null unless the topic is tiered. A leader must know all segments that were committed
 ///   before its epoch
+/// @param copiedEpochEnd see [io.moldau.metadata.link.Links#copiedEpochEnd]
 public record PartitionView(
         PartitionImage image,
         NodeEpochs nodes,
         int minIsr,
         boolean isBalancerMove,
-        @Nullable TieredLog tier) {
+        @Nullable TieredLog tier,
+        int copiedEpochEnd) {
     /// The ISR size that `acks=all` requires: `min.insync.replicas`, capped by the number of
     /// replicas.
     public int effectiveMinIsr() {

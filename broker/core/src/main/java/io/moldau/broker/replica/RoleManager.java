@@ -338,7 +338,7 @@ final class RoleManager implements RoleOwner {
 
     private boolean needsTicks() {
         return role.needsTicks()
-                || comparisons.needsTicks(view.image())
+                || comparisons.needsTicks(view)
                 || (!(role instanceof ReplicaRole.SoleReplica) && failureHandler.needsTicks());
     }
 

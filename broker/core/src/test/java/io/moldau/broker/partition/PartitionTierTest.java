@@ -78,7 +78,7 @@ class PartitionTierTest {
                         replicas,
                         List.of(),
                         List.of());
-        partition.applyMetadata(new PartitionView(image, view.nodes(), 1, false, tier));
+        partition.applyMetadata(new PartitionView(image, view.nodes(), 1, false, tier, 0));
     }
 
     private <T> T onShard(Supplier<T> task) {

@@ -18,6 +18,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.election.LogReport;
+import io.moldau.metadata.election.PossibleLoss;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -29,6 +30,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// With `flush.messages=1`, the winner of a comparison is trusted to lose nothing in a power
 /// failure.
@@ -99,8 +102,12 @@ class ComparisonParticipantTest implements ReplicaLogHandle.Listener {
                 Map.of());
     }
 
+    private static PartitionView viewOf(PartitionImage image, int copiedEpochEnd) {
+        return new PartitionView(image, _ -> 1, 1, false, null, copiedEpochEnd);
+    }
+
     private void update(PartitionImage image) {
-        participant.update(new PartitionView(image, _ -> 1, 1, false, null));
+        participant.update(viewOf(image, 0));
     }
 
     private void sync() {
@@ -126,11 +133,23 @@ class ComparisonParticipantTest implements ReplicaLogHandle.Listener {
     void aReportIsRepeatedUntilItMatchesTheLog() {
         var outdated = comparing(new LogRange(0, 0, 5, 5, List.of(new LogRange.Epoch(0, 0))));
 
-        assertThat(participant.needsTicks(outdated)).isTrue();
+        assertThat(participant.needsTicks(viewOf(outdated, 0))).isTrue();
         sync();
         update(outdated);
 
-        assertThat(participant.needsTicks(comparing(reported.getFirst()))).isFalse();
+        assertThat(participant.needsTicks(viewOf(comparing(reported.getFirst()), 0))).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "1, false"})
+    void recordsThatAnElectionHasGivenUpShowAnotherLogUnlessALinkHasCopiedThem(
+            int copiedEpochEnd, boolean isMissing) {
+        var image = comparing().withPossibleLoss(new PossibleLoss(1, 1, 1, 0, 0, false));
+        sync();
+
+        participant.update(viewOf(image, copiedEpochEnd));
+
+        assertThat(reported).extracting(LogRange::isMissing).containsExactly(isMissing);
     }
 
     @Override
