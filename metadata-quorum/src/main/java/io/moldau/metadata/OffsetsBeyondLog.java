@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// a link has copied is not lowered, because the link copies the same records again.
 @NullMarked
 public final class OffsetsBeyondLog {
+    /// The default of `max.poll.interval.ms`, within which a consumer notices the new leader.
+    private static final long LATE_COMMIT_MS_MAX = 5 * 60_000;
+
     /// The result of each election, with the offset from which its leader continues.
     private final Map<PartitionId, PossibleLoss> elections;
 
@@ -207,12 +210,18 @@ public final class OffsetsBeyondLog {
 
     /// Lowers the offsets of a commit that arrives after the election, if their leader epochs show
     /// that they follow lost records. Without an epoch, they may as well follow new ones.
+    ///
+    /// This applies only shortly after a possible loss, because a client may commit an old epoch
+    /// with every offset. Sarama repeats the one that it has fetched, or sends 0.
     static void lowerLate(CommittedOffsetRows rows, TopicImage topic, ClusterImage image) {
         for (int row = 0; row < rows.count() && topic.hasPartition(rows.partition(row)); row++) {
             var partition = topic.partitions().get(rows.partition(row));
             var loss = partition.possibleLoss();
             if (loss != null
+                    && !loss.isRuledOut()
+                    && rows.commitTimestampMs() - loss.timestampMs() < LATE_COMMIT_MS_MAX
                     && rows.leaderEpoch(row) < loss.leaderEpoch()
+                    && rows.leaderEpoch(row) >= image.links().copiedEpochEnd(topic.name())
                     && rows.leaderEpoch(row) >= ForeignEpochs.end(partition)
                     && rows.offset(row) > loss.endOffset()
                     && rows.expireTimestampMs() != OffsetAndMetadata.COPIED

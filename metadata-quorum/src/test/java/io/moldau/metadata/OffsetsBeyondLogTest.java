@@ -9,13 +9,16 @@ import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import io.moldau.metadata.decision.ComparisonDecisions;
 import io.moldau.metadata.election.LogRange;
+import io.moldau.metadata.election.PossibleLoss;
 import io.moldau.metadata.machine.MetadataState;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.share.SharePartitionImage;
 import io.moldau.metadata.share.SharePartitionImage.Range;
 import io.moldau.metadata.share.SharePartitionImage.State;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,10 +41,14 @@ class OffsetsBeyondLogTest {
     }
 
     private static CommitOffsets commit(long offset, int leaderEpoch) {
+        return commit(offset, leaderEpoch, 1);
+    }
+
+    private static CommitOffsets commit(long offset, int leaderEpoch, long nowMs) {
         var partitions = List.of(new PartitionCommit(0, offset, leaderEpoch, "note"));
         return new CommitOffsets(
                 "g",
-                1,
+                nowMs,
                 -1,
                 List.of(new TopicCommits(id(1), "t", partitions)),
                 MetadataCommand.ANY_COORDINATOR);
@@ -87,5 +94,24 @@ class OffsetsBeyondLogTest {
         state.apply(commit(offset, leaderEpoch));
 
         assertThat(state.offsets().get("g", "t", 0).offset()).isEqualTo(expected);
+    }
+
+    @Test
+    void aClientThatAlwaysCommitsAnOldEpochMakesProgressAfterALoss() {
+        loseRecords();
+
+        state.apply(commit(20, 0, 600_000));
+
+        assertThat(state.offsets().get("g", "t", 0).offset()).isEqualTo(20);
+    }
+
+    @Test
+    void noLaterCommitIsLoweredAfterAnElectionThatHasRuledOutALoss() {
+        var result = Map.of(new PartitionId(id(1), 0), new PossibleLoss(10, 10, 2, 0, 1, true));
+        state.restoreImage(ComparisonDecisions.withLosses(result, state.image()));
+
+        state.apply(commit(20, 0));
+
+        assertThat(state.offsets().get("g", "t", 0).offset()).isEqualTo(20);
     }
 }
