@@ -55,13 +55,23 @@ public final class PartitionChangeCounters implements ImageListener {
                     && current.leader() != previous.leader()
                     && current.leader() != PartitionImage.NO_LEADER) {
                 leaderChanges.increment();
-                if (!isInternal
-                        && !previous.isr().contains(current.leader())
-                        && !previous.elr().contains(current.leader())) {
+                if (!isInternal && mayLackRecords(previous, current)) {
                     uncleanElections.increment();
                 }
             }
         }
+    }
+
+    /// An election that rules out a loss keeps the warning of an earlier one, with its time.
+    private static boolean mayLackRecords(PartitionImage previous, PartitionImage current) {
+        var earlier = previous.possibleLoss();
+        var loss = current.possibleLoss();
+        if (loss != null && !loss.equals(earlier)) {
+            return !loss.isRuledOut()
+                    && (earlier == null || earlier.timestampMs() != loss.timestampMs());
+        }
+        return !previous.isr().contains(current.leader())
+                && !previous.elr().contains(current.leader());
     }
 
     private void compareIsr(PartitionImage previous, PartitionImage current) {

@@ -3,6 +3,7 @@ package io.moldau.broker.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.election.PossibleLoss;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +50,24 @@ class PartitionChangeCountersTest {
         // then
         assertThat(changes.leaderChanges()).isEqualTo(2);
         assertThat(changes.uncleanElections()).isEqualTo(1);
+    }
+
+    @Test
+    void anElectionThatComparesLogsIsUncleanOnlyIfItMayHaveLostRecords() {
+        var offline = ledBy(PartitionImage.NO_LEADER);
+        var ruledOut = new PossibleLoss(10, 10, 2, 0, 1_000, true);
+        var lost = new PossibleLoss(20, 20, 4, 0, 2_000, false);
+        var ruledOutWhileWarning = new PossibleLoss(20, 30, 6, 0, 2_000, false);
+
+        change(offline, ledBy(1, 1).withPossibleLoss(ruledOut), true);
+        assertThat(changes.uncleanElections()).isZero();
+        change(offline.withPossibleLoss(ruledOut), ledBy(1, 1).withPossibleLoss(lost), true);
+        assertThat(changes.uncleanElections()).isOne();
+        change(
+                offline.withPossibleLoss(lost),
+                ledBy(1, 1).withPossibleLoss(ruledOutWhileWarning),
+                true);
+        assertThat(changes.uncleanElections()).isOne();
     }
 
     @Test
