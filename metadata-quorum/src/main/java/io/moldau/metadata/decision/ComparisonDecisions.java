@@ -5,7 +5,6 @@ import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.ComparisonCommand;
 import io.moldau.metadata.MetadataCommand.EndComparisons;
 import io.moldau.metadata.MetadataCommand.ReportLogs;
-import io.moldau.metadata.OffsetsBeyondLog;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.election.LogReport;

@@ -1,6 +1,5 @@
 package io.moldau.metadata.decision;
 
-import io.moldau.metadata.FeatureLevel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
