@@ -54,7 +54,7 @@ public final class ComparisonDecisions {
         return Decision.done(edit.build());
     }
 
-    /// Stores the results that [OffsetsBeyondLog#lower] has corrected.
+    /// Stores the results that `OffsetsBeyondLog.lower` has corrected.
     public static ClusterImage withLosses(
             Map<PartitionId, PossibleLoss> losses, ClusterImage image) {
         var edit = new PartitionsEdit(image);

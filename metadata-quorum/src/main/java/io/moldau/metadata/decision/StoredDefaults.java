@@ -7,7 +7,7 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.NullMarked;
 
 /// The entries with which the cluster-wide config holds the replication defaults below
-/// [FeatureLevel#DERIVED_REPLICATION]. That level deletes them; see decision 0043.
+/// `FeatureLevel.DERIVED_REPLICATION`. That level deletes them; see decision 0043.
 ///
 /// No client can set or see a mark.
 @NullMarked
