@@ -94,11 +94,22 @@ class MapOrderPropertyTest {
                 .forEach(kind -> kinds.addAll(Collections.nCopies(COMMANDS_PER_KIND, kind)));
         Collections.shuffle(kinds, random);
         var commands = new RandomCommands(random);
+        // Only a cluster without nodes accepts the offers of an import.
+        startWithoutNodes();
+        applyRandom(
+                kinds.stream().filter(kind -> kind.getName().equals("kafka_import")).toList(),
+                commands,
+                random);
         startCluster();
         openTransaction(commands);
         if (random.nextInt(4) == 0) {
             List.of(original, restarting).forEach(MapOrderPropertyTest::beginRestore);
         }
+        applyRandom(kinds, commands, random);
+    }
+
+    private void applyRandom(List<FieldDescriptor> kinds, RandomCommands commands, Random random)
+            throws IOException {
         for (var kind : kinds) {
             var command = commands.draw(kind, original);
             if (command.isPresent()) {
@@ -111,10 +122,14 @@ class MapOrderPropertyTest {
         }
     }
 
-    private void startCluster() {
+    private void startWithoutNodes() {
         applied.clear();
         original = new MetadataState();
         restarting = new MetadataState();
+    }
+
+    private void startCluster() {
+        startWithoutNodes();
         for (int id = 1; id <= 3; id++) {
             apply(Images.node(id, id, null));
             apply(Images.unfence(id, original.image()));

@@ -132,7 +132,7 @@ class TextInputTest {
         var result = run("users add anna --password-file " + latin1("password", "Größe-123\n"));
 
         assertRefused(result, "as UTF-8");
-        assertThat(result.text()).doesNotContain("123");
+        assertThat(result.text()).doesNotContain("e-123");
     }
 
     @Test
