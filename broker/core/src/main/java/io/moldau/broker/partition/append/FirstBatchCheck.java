@@ -1,5 +1,7 @@
 package io.moldau.broker.partition.append;
 
+import static java.util.Objects.requireNonNull;
+
 import io.moldau.env.Clock;
 import io.moldau.log.AppendResult;
 import io.moldau.log.PartitionLog;
@@ -64,7 +66,7 @@ final class FirstBatchCheck {
         int sequence = TransactionAppender.sequenceOf(records);
         var attempt = attemptOf(producer);
         if (attempt != null) {
-            attempts.put(producer.producerId(), attempt.then(sequence));
+            requireNonNull(attempts).put(producer.producerId(), attempt.then(sequence));
         } else if (producer.producerId() >= 0 && sequence == 0 && begin(producer, sequence)) {
             rejectedNanos = clock.monotonicNanos();
         }
@@ -106,7 +108,7 @@ final class FirstBatchCheck {
             return null;
         }
         if (attempt != null) {
-            attempts.put(producer.producerId(), attempt.then(sequence));
+            requireNonNull(attempts).put(producer.producerId(), attempt.then(sequence));
         } else if (log.logEndOffset() > 0 || !begin(producer, sequence)) {
             return null;
         }
