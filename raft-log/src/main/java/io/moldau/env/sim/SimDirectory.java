@@ -1,13 +1,18 @@
 package io.moldau.env.sim;
 
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /// A simulated directory, with its cached entries and its durable entries. An entry is a [SimFile]
 /// or a [SimDirectory].
 final class SimDirectory {
-    Map<String, Object> entries = new TreeMap<>();
-    private final Map<String, Object> durable = new TreeMap<>();
+    /// The random ID in the name of a deleted, moving or stray partition directory.
+    private static final Pattern RANDOM_ID = Pattern.compile("\\.\\w{22}(?=-\\w+$)");
+
+    Map<String, Object> entries = new LinkedHashMap<>();
+    private final Map<String, Object> durable = new LinkedHashMap<>();
 
     /// An atomic change that removes the entry `removedName` and adds the entry `addedName`. Either
     /// may be null.
@@ -30,6 +35,21 @@ final class SimDirectory {
         }
     }
 
+    /// Returns the sorted names. Those that differ only in a random ID are in the order of their
+    /// creation, so that a seed determines the order.
+    List<String> names() {
+        return entries.keySet().stream()
+                .map(name ->
+                        Map.entry(
+                                name.indexOf('-') < 0
+                                        ? name
+                                        : RANDOM_ID.matcher(name).replaceFirst("."),
+                                name))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
     /// Returns a durable copy of the cached entries and their content.
     SimDirectory copy() {
         var copy = new SimDirectory();
@@ -45,7 +65,7 @@ final class SimDirectory {
 
     /// Recursively discards the changes that are not durable.
     void crash() {
-        entries = new TreeMap<>(durable);
+        entries = new LinkedHashMap<>(durable);
         for (var node : entries.values()) {
             if (node instanceof SimDirectory directory) {
                 directory.crash();

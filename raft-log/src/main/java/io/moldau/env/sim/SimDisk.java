@@ -111,7 +111,8 @@ public final class SimDisk implements Disk {
     }
 
     private static void forEachFile(SimDirectory dir, Consumer<SimFile> action) {
-        for (var node : dir.entries.values()) {
+        for (var name : dir.names()) {
+            var node = dir.entries.get(name);
             switch (node) {
                 case SimFile file -> action.accept(file);
                 case SimDirectory subdirectory -> forEachFile(subdirectory, action);
@@ -332,9 +333,7 @@ public final class SimDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) {
-        return node(directory) instanceof SimDirectory dir
-                ? List.copyOf(dir.entries.keySet())
-                : List.of();
+        return node(directory) instanceof SimDirectory dir ? dir.names() : List.of();
     }
 
     @Override
