@@ -87,6 +87,11 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
         var reply = until == null ? client.send(call) : sendAndWait(call);
         reply.getWarningsList().forEach(warning -> printNotice("Warning: " + warning));
         var restore = reply.getRestore();
+        if (restore.getTopics(0).getName().equals(topic)) {
+            printNotice(
+                    "The consumers of %s must be stopped before the restore. One that is running or paused can keep its old position, and then skips new records."
+                            .formatted(topic));
+        }
         if (!source.isDryRun) {
             client.discoverBrokers();
             var error =

@@ -4,6 +4,7 @@ import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.cli.CommandResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,7 +112,14 @@ class RestoredTopicOffsetsTest {
         setShareStart("shared", "events", 4);
         backUpAndDelete("events");
 
-        run("backup restore --topic events --until " + Instant.ofEpochMilli(FIRST_MS + 90_000));
+        var result =
+                CommandResult.of(
+                        "backup restore --topic events --until %s -b %s"
+                                .formatted(
+                                        Instant.ofEpochMilli(FIRST_MS + 90_000),
+                                        NODES.bootstrap()));
+        result.assertSuccess();
+        assertThat(result.text()).contains("The consumers of events must be stopped");
         try (var producer = NODES.clients().producer()) {
             producer.send(new ProducerRecord<>("events", "new")).get();
         }
