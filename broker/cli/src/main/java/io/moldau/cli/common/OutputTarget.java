@@ -18,6 +18,11 @@ public interface OutputTarget {
         return false;
     }
 
+    /// Returns true if it is known without a write that there is no room for one.
+    default boolean isFull() {
+        return false;
+    }
+
     /// Makes the written bytes of a file durable. Returns false if that fails.
     default boolean sync() {
         return true;

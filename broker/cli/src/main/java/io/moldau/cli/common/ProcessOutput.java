@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.NullMarked;
 record ProcessOutput(int fileType) implements OutputTarget {
     private static final int FILE_TYPE = 0170000;
     private static final int PIPE = 0010000;
+    private static final int DEVICE = 0020000;
     private static final int REGULAR_FILE = 0100000;
     private static final int SOCKET = 0140000;
 
@@ -76,6 +78,20 @@ record ProcessOutput(int fileType) implements OutputTarget {
     @Override
     public boolean isAbandoned() {
         return (fileType == PIPE || fileType == SOCKET) && Poll.hasNoReader();
+    }
+
+    /// Only Linux has these paths. Elsewhere, the file system has no size.
+    @Override
+    public boolean isFull() {
+        var file = new File("/proc/self/fd/1");
+        if (fileType == REGULAR_FILE) {
+            return file.getUsableSpace() == 0 && file.getTotalSpace() > 0;
+        }
+        try {
+            return fileType == DEVICE && Files.isSameFile(file.toPath(), Path.of("/dev/full"));
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Override

@@ -104,6 +104,9 @@ final class KafkaConsoleConsumer {
                 var consumer = ByteClients.consumer(settings)) {
             shutdown.watch(consumer);
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;
+            if (progress != null) {
+                shutdown.reportRepeats(session.err(), progress::uncommittedRecords);
+            }
             try {
                 if (inGroup) {
                     subscribe(consumer, progress);

@@ -216,6 +216,9 @@ public final class ConsumeCommand extends MoldauCommand {
             shutdown.watch(consumer);
             var out = new RecordOutput(session());
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;
+            if (progress != null) {
+                shutdown.reportRepeats(session().err(), progress::uncommittedRecords);
+            }
             try {
                 consume(consumer, target, printer, out, progress);
             } catch (WakeupException _) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -21,7 +22,9 @@ import org.apache.kafka.common.errors.WakeupException;
 /// start at a later log end offset, and a trailing transaction marker would count as lag forever.
 public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
     /// @param outputEnd the size of the output in bytes, up to and including this record
-    private record Printed(TopicPartition partition, OffsetAndMetadata next, long outputEnd) {}
+    /// @param isRecord false for a position that has advanced without a record
+    private record Printed(
+            TopicPartition partition, OffsetAndMetadata next, long outputEnd, boolean isRecord) {}
 
     private final Consumer<?, ?> consumer;
     private final Queue<Printed> uncommitted = new ArrayDeque<>();
@@ -32,6 +35,9 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
     /// The offset of the first record in each partition that was fetched but not printed.
     private final Map<TopicPartition, Long> withheld = new HashMap<>();
 
+    /// Includes the records of revoked partitions, which their next owner repeats.
+    private final AtomicLong uncommittedRecords = new AtomicLong();
+
     public PrintedOffsetTracker(Consumer<?, ?> consumer) {
         this.consumer = consumer;
     }
@@ -40,7 +46,14 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
         track(
                 partitionOf(record),
                 new OffsetAndMetadata(record.offset() + 1, record.leaderEpoch(), ""),
-                outputEnd);
+                outputEnd,
+                true);
+        uncommittedRecords.incrementAndGet();
+    }
+
+    /// May be called by any thread.
+    public long uncommittedRecords() {
+        return uncommittedRecords.get();
     }
 
     public void onWithheld(ConsumerRecord<?, ?> record) {
@@ -54,7 +67,7 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
             positionOf(partition)
                     .filter(position -> !position.equals(tracked.get(partition)))
                     .ifPresent(position ->
-                            track(partition, new OffsetAndMetadata(position), outputEnd));
+                            track(partition, new OffsetAndMetadata(position), outputEnd, false));
         }
     }
 
@@ -69,9 +82,10 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
         }
     }
 
-    private void track(TopicPartition partition, OffsetAndMetadata next, long outputEnd) {
+    private void track(
+            TopicPartition partition, OffsetAndMetadata next, long outputEnd, boolean isRecord) {
         tracked.put(partition, next.offset());
-        uncommitted.add(new Printed(partition, next, outputEnd));
+        uncommitted.add(new Printed(partition, next, outputEnd, isRecord));
     }
 
     private static TopicPartition partitionOf(ConsumerRecord<?, ?> record) {
@@ -81,21 +95,28 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
     /// Commits the records that end within the first `bytes` of the output.
     public void commit(long bytes) {
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
+        long records = 0;
         for (var printed : uncommitted) {
             if (printed.outputEnd > bytes) {
                 break;
             }
             offsets.put(printed.partition, printed.next);
+            records += printed.isRecord ? 1 : 0;
         }
         if (!offsets.isEmpty()) {
+            WakeupException wakeup = null;
             try {
                 consumer.commitSync(offsets);
-            } catch (WakeupException wakeup) {
+            } catch (WakeupException e) {
                 // The wakeup happens only once, so the retry completes.
                 consumer.commitSync(offsets);
-                throw wakeup;
+                wakeup = e;
             }
             uncommitted.removeIf(printed -> printed.outputEnd <= bytes);
+            uncommittedRecords.addAndGet(-records);
+            if (wakeup != null) {
+                throw wakeup;
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.cli.records;
 
+import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.OutputTarget;
 import java.io.OutputStream;
@@ -117,6 +118,18 @@ public final class RecordOutput extends OutputStream {
     /// Returns true if a write has failed, or the reading process has closed the pipe.
     public boolean isClosed() {
         return isAbandoned || out.checkError();
+    }
+
+    /// Finds out without a write whether the output is open.
+    ///
+    /// @throws CliException if it is full
+    boolean canTakeMore() {
+        isAbandoned |= target.isAbandoned();
+        if (target.isFull()) {
+            throw CliException.failure(
+                    "Standard output has no space left, so no further record was read. Free space on its disk, and run the command again.");
+        }
+        return !isClosed();
     }
 
     /// Returns the number of bytes that have been delivered.

@@ -3,6 +3,7 @@ package io.moldau.cli.records;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
+import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.LeaderNotices;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
@@ -25,7 +26,9 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 ///
 /// A record that is acquired and not delivered uses up one of its deliveries, and the group drops
 /// it after the last. So that repeated runs cannot do that, a run first checks that it can print
-/// the [next records][NextShareRecords], and never acquires more at once than it has printed.
+/// the [next records][NextShareRecords] and that its output can take them, and never acquires more
+/// at once than it has printed. An output that fails later can still [drop
+/// one][DroppedShareRecords].
 final class ShareConsumption {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
@@ -72,13 +75,16 @@ final class ShareConsumption {
             }
             shutdown.watch(() -> {});
             printer.printHeader(out);
+            var dropped = new DroppedShareRecords(admin, group, session, shutdown);
             boolean hasEnded = false;
             while (!hasEnded && continues(count)) {
                 long size = Objects.requireNonNullElse(POLL_SIZES.floor(printer.printed()), 1L);
                 long until =
                         Math.min(count, Objects.requireNonNullElse(POLL_SIZES.higher(size), count));
                 try (var consumer = join(Math.min(size, count - printer.printed()))) {
-                    var delivery = new ShareDelivery(consumer, printer, out, shutdown, session);
+                    var delivery =
+                            new ShareDelivery(consumer, printer, out, shutdown, session, dropped);
+                    shutdown.reportRepeats(session.err(), delivery::unacceptedRecords);
                     while (!hasEnded && continues(until)) {
                         hasEnded =
                                 !delivery.deliver(consumer.poll(POLL_TIMEOUT), count)
@@ -87,12 +93,13 @@ final class ShareConsumption {
                 }
             }
             out.flush();
-            return printer.finish();
+            int status = printer.finish();
+            return dropped.isEmpty() ? status : ExitStatus.FAILURE;
         }
     }
 
     private boolean continues(long count) {
-        return printer.printed() < count && !out.isClosed() && !shutdown.isRequested();
+        return printer.printed() < count && !shutdown.isRequested() && out.canTakeMore();
     }
 
     private ShareConsumer<byte[], byte[]> join(long recordsPerPoll) {

@@ -5,7 +5,9 @@ import io.moldau.cli.common.CliSession;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -38,6 +40,12 @@ final class ShareDelivery {
     private final RecordOutput out;
     private final ConsumerShutdown shutdown;
     private final CliSession session;
+    private final DroppedShareRecords dropped;
+    private final AtomicLong unacceptedRecords = new AtomicLong();
+
+    /// The records of the current poll that are neither delivered nor skipped, and were acquired
+    /// before.
+    private final Map<Position, ConsumerRecord<?, ?>> redelivered = new LinkedHashMap<>();
 
     /// The output position of the end of each unfinished record.
     private final Map<Position, Long> unfinished = new HashMap<>();
@@ -47,12 +55,19 @@ final class ShareDelivery {
             RecordPrinter printer,
             RecordOutput out,
             ConsumerShutdown shutdown,
-            CliSession session) {
+            CliSession session,
+            DroppedShareRecords dropped) {
         this.consumer = consumer;
         this.printer = printer;
         this.out = out;
         this.shutdown = shutdown;
         this.session = session;
+        this.dropped = dropped;
+    }
+
+    /// Returns the number of printed records that were not accepted. May be called by any thread.
+    long unacceptedRecords() {
+        return unacceptedRecords.get();
     }
 
     /// Prints records until `count` have been printed in total, and waits for their reader.
@@ -63,12 +78,28 @@ final class ShareDelivery {
         if (records.isEmpty()) {
             return false;
         }
+        for (var record : records) {
+            if (record.deliveryCount().orElse((short) 1) > 1) {
+                redelivered.put(Position.of(record), record);
+            }
+        }
+        try {
+            printAndAcknowledge(records, count);
+        } finally {
+            redelivered.values().forEach(dropped::onReleased);
+            redelivered.clear();
+        }
+        return true;
+    }
+
+    private void printAndAcknowledge(ConsumerRecords<byte[], byte[]> records, long count)
+            throws IOException {
         try {
             for (var record : records) {
                 if (printer.printed() < count && !shutdown.isRequested()) {
-                    unfinished.put(
-                            Position.of(record),
-                            printer.print(record, out) ? out.endRecord() : SKIPPED);
+                    boolean isPrinted = printer.print(record, out);
+                    unacceptedRecords.addAndGet(isPrinted ? 1 : 0);
+                    unfinished.put(Position.of(record), isPrinted ? out.endRecord() : SKIPPED);
                 }
             }
         } finally {
@@ -77,7 +108,6 @@ final class ShareDelivery {
                 held = consumer.poll(POLL_TIMEOUT);
             }
         }
-        return true;
     }
 
     /// Returns true if records are still waiting for the reader.
@@ -87,6 +117,7 @@ final class ShareDelivery {
                 !out.awaitReader(lock.dividedBy(RENEWALS_PER_LOCK), shutdown)
                         && !shutdown.isRequested();
         long delivered = out.delivered();
+        long accepted = 0;
         for (var record : records) {
             var position = Position.of(record);
             var end = unfinished.get(position);
@@ -95,6 +126,10 @@ final class ShareDelivery {
             if (type != AcknowledgeType.RENEW) {
                 unfinished.remove(position);
             }
+            if (type == AcknowledgeType.ACCEPT || type == AcknowledgeType.REJECT) {
+                redelivered.remove(position);
+            }
+            accepted += type == AcknowledgeType.ACCEPT ? 1 : 0;
         }
         boolean hasFailed = false;
         for (var result : consumer.commitSync().entrySet()) {
@@ -103,9 +138,13 @@ final class ShareDelivery {
                 hasFailed = true;
             }
         }
+        unacceptedRecords.addAndGet(hasFailed ? 0 : -accepted);
         // Without its locks, another poll would acquire records that nobody reads yet.
         if (hasFailed && waits) {
             out.awaitReader(shutdown);
+            if (out.delivered() == out.written()) {
+                redelivered.keySet().removeAll(unfinished.keySet());
+            }
         }
         if (hasFailed || !waits) {
             unfinished.clear();

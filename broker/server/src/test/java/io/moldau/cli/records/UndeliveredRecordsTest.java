@@ -250,6 +250,68 @@ class UndeliveredRecordsTest {
         assertThat(node.commands().run(consume)).isEqualTo(MIXED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void acquiresNothingForAnOutputThatCannotTakeIt(boolean isFull) {
+        var consume = "consume mixed -e " + join("--share", "unusable" + isFull);
+        var out = new ByteArrayOutputStream();
+        var unusable =
+                new OutputTarget() {
+                    @Override
+                    public int unread() {
+                        return isFull ? 0 : out.size();
+                    }
+
+                    @Override
+                    public boolean isAbandoned() {
+                        return !isFull;
+                    }
+
+                    @Override
+                    public boolean isFull() {
+                        return isFull;
+                    }
+
+                    @Override
+                    public boolean sync() {
+                        return !isFull;
+                    }
+                };
+
+        var statuses =
+                IntStream.range(0, 2)
+                        .mapToObj(_ -> node.commands().status(sessionOf(out, unusable), consume))
+                        .toList();
+
+        assertThat(node.commands().run(consume)).isEqualTo(MIXED);
+        assertThat(statuses).containsOnly(isFull ? ExitStatus.FAILURE : ExitStatus.OK);
+    }
+
+    @Test
+    void namesARecordWhoseLastDeliveryWasNotRead() {
+        node.commands().run("configs set group last share.auto.offset.reset=earliest");
+        var err = new ByteArrayOutputStream();
+        var statuses = new ArrayList<Integer>();
+
+        for (int i = 0; i < 5; i++) {
+            var reader = new ShortReader(1);
+            var session =
+                    new CliSession(
+                            InputStream.nullInputStream(),
+                            TestCommands.printingTo(reader),
+                            TestCommands.printingTo(err),
+                            false,
+                            reader);
+            statuses.add(node.commands().status(session, "consume mixed -e --share last" + FAST));
+        }
+
+        assertThat(statuses).containsExactly(0, 0, 0, 0, ExitStatus.FAILURE);
+        assertThat(err.toString(UTF_8))
+                .containsOnlyOnce("has dropped")
+                .contains("moldau consume mixed -p 0 -o 0 -c 1");
+        assertThat(node.commands().run("consume mixed -p 0 -o 0 -c 1")).containsExactly("1");
+    }
+
     @Test
     void keepsTheLockOfARecordThatWaitsForASlowReader() {
         var consume = "consume mixed -c 1 " + join("--share", "slow");
