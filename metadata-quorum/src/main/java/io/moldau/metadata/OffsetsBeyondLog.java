@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Lowers the positions of groups that an election has left beyond the end of their logs: committed
 /// offsets, those in open transactions, and the state of share partitions. New records take the
-/// offsets of the lost ones, and a group would skip them.
+/// offsets of the lost ones, and a group would skip them. If an earlier election had given up the
+/// elected log, the positions are lowered to where the two logs diverge.
 ///
 /// A leader epoch in the commit does not prevent that, because librdkafka does not validate it. The
 /// epoch stays, so that a client that does can find an earlier divergence (KIP-320). An offset that
@@ -78,7 +79,7 @@ public final class OffsetsBeyondLog {
         var edit = new ImageEdit(image);
         if (lowersAll) {
             lowerPending(image, edit);
-            elections.forEach((id, loss) -> lowerShared(id, loss.endOffset(), edit));
+            elections.forEach((id, loss) -> lowerShared(id, loss.positionMax(), edit));
         }
         var losses = new LinkedHashMap<PartitionId, PossibleLoss>();
         elections.forEach((id, result) -> {
@@ -107,14 +108,14 @@ public final class OffsetsBeyondLog {
                         topic.name(),
                         topic.id(),
                         CommittedOffsetRows.of(
-                                id.partition(), committed.withOffset(loss.endOffset())));
+                                id.partition(), committed.withOffset(loss.positionMax())));
                 lowered.add(id);
             }
         }
     }
 
     private static boolean isBeyond(OffsetAndMetadata committed, PossibleLoss loss) {
-        return committed.offset() > loss.endOffset()
+        return committed.offset() > loss.positionMax()
                 && committed.leaderEpoch() < loss.leaderEpoch()
                 && !committed.isCopied();
     }
@@ -165,7 +166,7 @@ public final class OffsetsBeyondLog {
         var loss = elections.get(id);
         long offset = pending.offset();
         if (loss != null && isBeyond(pending, loss)) {
-            offset = loss.endOffset();
+            offset = loss.positionMax();
             lowered.add(id);
         }
         return new PartitionCommit(
@@ -223,13 +224,13 @@ public final class OffsetsBeyondLog {
                     && rows.leaderEpoch(row) < loss.leaderEpoch()
                     && rows.leaderEpoch(row) >= image.links().copiedEpochEnd(topic.name())
                     && rows.leaderEpoch(row) >= ForeignEpochs.end(partition)
-                    && rows.offset(row) > loss.endOffset()
+                    && rows.offset(row) > loss.positionMax(rows.leaderEpoch(row))
                     && rows.expireTimestampMs() != OffsetAndMetadata.COPIED
                     && image.supports(FeatureLevel.DURABLE_WRITES)) {
                 rows.set(
                         row,
                         rows.partition(row),
-                        loss.endOffset(),
+                        loss.positionMax(rows.leaderEpoch(row)),
                         rows.leaderEpoch(row),
                         rows.metadata(row));
             }

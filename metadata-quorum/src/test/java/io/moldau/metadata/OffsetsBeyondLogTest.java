@@ -9,6 +9,7 @@ import io.moldau.metadata.MetadataCommand.EndTransaction;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.ComparisonDecisions;
 import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.election.PossibleLoss;
@@ -17,6 +18,9 @@ import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.share.SharePartitionImage;
 import io.moldau.metadata.share.SharePartitionImage.Range;
 import io.moldau.metadata.share.SharePartitionImage.State;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +94,26 @@ class OffsetsBeyondLogTest {
     void aLaterCommitIsLoweredIfItsEpochShowsThatItFollowsLostRecords(
             long offset, int leaderEpoch, long expected) {
         loseRecords();
+
+        state.apply(commit(offset, leaderEpoch));
+
+        assertThat(state.offsets().get("g", "t", 0).offset()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"12, 2, 10", "7, 2, 7", "12, 0, 12"})
+    void afterTheElectionOfAnAbandonedLogOnlyACommitFromTheOtherLogIsLowered(
+            long offset, int leaderEpoch, long expected) throws IOException {
+        loseRecords();
+        state.apply(commit(14, 2));
+        state.apply(Images.node(1, 3, null, false));
+        var log = new LogRange(0, 15, 15, List.of(new LogRange.Epoch(0, 0))).asMissing();
+        state.apply(Images.report(1, "t", log, null, state.image()));
+        state.apply(new MetadataCommand.ElectLeaders(MetadataCommand.ElectionType.UNCLEAN, null));
+        assertThat(state.offsets().get("g", "t", 0).offset()).isEqualTo(10);
+        var snapshot = new ByteArrayOutputStream();
+        SnapshotCodec.write(state, snapshot);
+        SnapshotCodec.read(state, new ByteArrayInputStream(snapshot.toByteArray()));
 
         state.apply(commit(offset, leaderEpoch));
 

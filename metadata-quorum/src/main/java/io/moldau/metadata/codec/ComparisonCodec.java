@@ -158,8 +158,15 @@ final class ComparisonCodec {
     }
 
     static io.moldau.proto.metadata.PossibleLoss encode(PossibleLoss loss) {
-        return io.moldau.proto.metadata.PossibleLoss.newBuilder()
-                .setFirstOffset(loss.firstOffset())
+        var proto = io.moldau.proto.metadata.PossibleLoss.newBuilder();
+        var divergence = loss.divergence();
+        if (divergence != null) {
+            proto.setDivergence(
+                    io.moldau.proto.metadata.PossibleLoss.Divergence.newBuilder()
+                            .setOffset(divergence.offset())
+                            .setLeaderEpoch(divergence.leaderEpoch()));
+        }
+        return proto.setFirstOffset(loss.firstOffset())
                 .setEndOffset(loss.endOffset())
                 .setLeaderEpoch(loss.leaderEpoch())
                 .setDeletedUpTo(loss.deletedUpTo())
@@ -175,7 +182,12 @@ final class ComparisonCodec {
                 proto.getLeaderEpoch(),
                 proto.getDeletedUpTo(),
                 proto.getTimestampMs(),
-                proto.getRuledOut());
+                proto.getRuledOut(),
+                proto.hasDivergence()
+                        ? new PossibleLoss.Divergence(
+                                proto.getDivergence().getOffset(),
+                                proto.getDivergence().getLeaderEpoch())
+                        : null);
     }
 
     static io.moldau.proto.metadata.SyncedTopics encode(SyncedTopics topics) {

@@ -5,6 +5,7 @@ import io.moldau.metadata.election.FormerLeadership;
 import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.LogRange;
 import io.moldau.metadata.election.LogReport;
+import io.moldau.metadata.election.PossibleLoss;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -160,6 +161,14 @@ final class ComparisonEdit {
         return reports.values().stream()
                 .filter(report -> !(isUnclean && hasWaitEnded) || rules.eligible(report.nodeId()))
                 .toList();
+    }
+
+    /// Returns true if the replica has reported a log with records that `earlier` has given up.
+    boolean hasAbandonedLog(int nodeId, PossibleLoss earlier) {
+        var report = reports.get(nodeId);
+        return report != null
+                && report.log().isMissing()
+                && report.log().endOffset() > earlier.endOffset();
     }
 
     /// Returns true if a synced replica was a candidate for `best`, and no replica knows of a lost

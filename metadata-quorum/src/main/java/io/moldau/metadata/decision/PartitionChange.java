@@ -462,13 +462,15 @@ public final class PartitionChange {
             return NO_LEADER;
         }
         boolean isComplete = edit.rulesOutLoss(best, rules, isUnclean);
+        var earlier = possibleLoss;
         possibleLoss =
                 PossibleLoss.of(
-                        best,
-                        before.leaderEpoch() + 1,
-                        edit.timestampMs(),
-                        isComplete,
-                        possibleLoss);
+                        best, before.leaderEpoch() + 1, edit.timestampMs(), isComplete, earlier);
+        if (earlier != null
+                && edit.hasAbandonedLog(owner.getAsInt(), earlier)
+                && rules.supports(FeatureLevel.DURABLE_WRITES)) {
+            possibleLoss = possibleLoss.divergingFrom(earlier);
+        }
         // The other synced replicas succeed the winner if its disk fails before they have rejoined.
         comparison = isComplete ? ComparisonEdit.ofSynced(edit.synced()) : null;
         elr = List.of(); // Its log becomes authoritative.

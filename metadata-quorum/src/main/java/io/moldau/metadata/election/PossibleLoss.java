@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///   leader must delete them too
 /// @param isRuledOut whether a synced replica took part, and nothing suggests that its disk has
 ///   lost records
+/// @param divergence null unless the previous such election had given up the elected log
 @NullMarked
 public record PossibleLoss(
         long firstOffset,
@@ -20,9 +21,25 @@ public record PossibleLoss(
         int leaderEpoch,
         long deletedUpTo,
         long timestampMs,
-        boolean isRuledOut) {
+        boolean isRuledOut,
+        @Nullable Divergence divergence) {
     /// How long the loss is listed as a problem of the cluster.
     public static final long WARNING_MS = 7 * 86_400_000L;
+
+    /// From `offset` on, the elected log has other records than those that were written since
+    /// `leaderEpoch`.
+    public record Divergence(long offset, int leaderEpoch) {}
+
+    /// Describes an election without a [Divergence].
+    public PossibleLoss(
+            long firstOffset,
+            long endOffset,
+            int leaderEpoch,
+            long deletedUpTo,
+            long timestampMs,
+            boolean isRuledOut) {
+        this(firstOffset, endOffset, leaderEpoch, deletedUpTo, timestampMs, isRuledOut, null);
+    }
 
     /// @param earlier the result of the previous such election, which the new one must not hide
     public static PossibleLoss of(
@@ -53,14 +70,40 @@ public record PossibleLoss(
     /// Returns this result for the case that records are missing after all.
     public PossibleLoss notRuledOut() {
         return new PossibleLoss(
-                firstOffset, endOffset, leaderEpoch, deletedUpTo, timestampMs, false);
+                firstOffset, endOffset, leaderEpoch, deletedUpTo, timestampMs, false, divergence);
     }
 
     /// Returns this result for a leader that continues at `offset`, after the records in the object
     /// store.
     public PossibleLoss withEndOffset(long offset) {
         return new PossibleLoss(
-                firstOffset, offset, leaderEpoch, deletedUpTo, timestampMs, isRuledOut);
+                firstOffset, offset, leaderEpoch, deletedUpTo, timestampMs, isRuledOut, divergence);
+    }
+
+    /// Returns this result for the election of a log that `earlier` had given up. The offset is not
+    /// below the start of the log, where a consumer might reset its position to the end.
+    public PossibleLoss divergingFrom(PossibleLoss earlier) {
+        return new PossibleLoss(
+                Math.min(firstOffset, earlier.endOffset),
+                endOffset,
+                leaderEpoch,
+                deletedUpTo,
+                timestampMs,
+                false,
+                new Divergence(Math.max(earlier.endOffset, deletedUpTo), earlier.leaderEpoch));
+    }
+
+    /// Returns the highest position from before the election at which a consumer skips no record.
+    public long positionMax() {
+        return divergence == null ? endOffset : divergence.offset();
+    }
+
+    /// Returns the highest position at which a consumer skips no record, if its last record is from
+    /// `recordEpoch`, an epoch before the election.
+    public long positionMax(int recordEpoch) {
+        return divergence != null && recordEpoch >= divergence.leaderEpoch()
+                ? divergence.offset()
+                : endOffset;
     }
 
     public boolean needsWarning(long nowMs) {

@@ -439,14 +439,15 @@ public final class LogDirectory implements AutoCloseable {
     /// Turns a log that is not open into a [StrayLog].
     ///
     /// @param reason logged for the operator
-    public void markAsStray(TopicPartition partition, String reason) {
+    public Path markAsStray(TopicPartition partition, String reason) {
         checkClosed(partition);
         if (syncFailures.containsKey(partition)) { // The stray may be restored later.
             SyncFailure.mark(disk, partitionDirectories.of(partition));
         }
         journal.settleBeforeRename(pathOf(partition));
-        partitionDirectories.markAsStray(partition, reason);
+        var stray = partitionDirectories.markAsStray(partition, reason);
         syncFailures.remove(partition);
+        return stray;
     }
 
     /// Like [#deleteLog], but the files are kept as a [StrayLog].

@@ -6,6 +6,7 @@ import io.moldau.log.LogContext;
 import io.moldau.log.LogFiles;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.StrayRecords;
 import io.moldau.log.layout.TruncatedRecords;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentNames;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -113,14 +115,48 @@ public final class TruncatedCopies {
                         lastEpochOf(log),
                         true);
         try {
-            whole.write(context.disk());
-            copies.put(stray, whole);
+            add(whole);
         } catch (UncheckedIOException e) {
-            LOGGER.atWarn()
-                    .addKeyValue("directory", stray)
-                    .addKeyValue("reason", FailureCauses.describe(e))
-                    .log("moldau strays export will not find this stray; see moldau strays list");
+            logNotExportable(stray, e);
         }
+    }
+
+    /// Like [#onSetAside(PartitionLog, Path)], for a log that was not open.
+    ///
+    /// @param lostFrom the first offset whose record the partition may lack
+    /// @param lastEpoch the leader epoch of the last record, or -1
+    public void onSetAside(LogName log, Path stray, long lostFrom, int lastEpoch) {
+        try {
+            var offsets = StrayRecords.offsetsOf(stray);
+            long first = Math.max(offsets.start(), lostFrom);
+            if (first < offsets.end()) {
+                add(
+                        new TruncatedRecords(
+                                stray,
+                                log.topicId(),
+                                log.partition().partition(),
+                                first,
+                                offsets.end(),
+                                first + 1,
+                                context.clock().wallMs(),
+                                lastEpoch,
+                                true));
+            }
+        } catch (UncheckedIOException | KafkaException e) {
+            logNotExportable(stray, e);
+        }
+    }
+
+    private void add(TruncatedRecords whole) {
+        whole.write(context.disk());
+        copies.put(whole.path(), whole);
+    }
+
+    private static void logNotExportable(Path stray, RuntimeException cause) {
+        LOGGER.atWarn()
+                .addKeyValue("directory", stray)
+                .addKeyValue("reason", FailureCauses.describe(cause))
+                .log("moldau strays export will not find this stray; see moldau strays list");
     }
 
     private static int lastEpochOf(PartitionLog log) {

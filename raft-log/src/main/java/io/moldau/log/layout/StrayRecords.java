@@ -100,6 +100,34 @@ public final class StrayRecords {
         }
     }
 
+    /// @param end exclusive
+    public record Offsets(long start, long end) {}
+
+    /// Returns the offsets of the records that were not deleted. Reads the batch headers of the
+    /// last segment.
+    public static Offsets offsetsOf(Path directory) {
+        var bases =
+                Disk.system().list(directory).stream()
+                        .mapToLong(StrayRecords::baseOffsetOf)
+                        .filter(base -> base >= 0)
+                        .summaryStatistics();
+        if (bases.getCount() == 0) {
+            return new Offsets(0, 0);
+        }
+        long[] end = {bases.getMax()};
+        try {
+            new StrayRecords(directory, bases.getMax())
+                    .scan(batch -> {
+                        end[0] = batch.nextOffset();
+                        return true;
+                    });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        long start = StrayStartFile.read(Disk.system(), directory);
+        return new Offsets(Math.max(bases.getMin(), start), end[0]);
+    }
+
     private boolean visit(RecordBatch batch, Visitor visitor) {
         batch.ensureValid();
         if (batch.isControlBatch()) {

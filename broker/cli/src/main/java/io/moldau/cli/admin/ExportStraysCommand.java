@@ -77,7 +77,7 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
 
     private String noCopies() {
         return node == null
-                ? "No replica has kept lost records of this topic."
+                ? "Found no lost records of this topic to export. 'moldau strays list' on each node shows the other strays, which 'moldau strays replay' recovers."
                 : "Found no lost records of this topic on node %s. Omit --node to search all nodes."
                         .formatted(node);
     }

@@ -174,7 +174,9 @@ public final class LogDirBalancer implements AutoCloseable {
                 space.freeBytes(),
                 bytes,
                 movable,
-                isFilling(space.directory()) || space.directory().stalledMs() > STALLED_MS);
+                isFilling(space.directory())
+                        || space.directory().stalledMs() > STALLED_MS
+                        || replicaManager.logManager().awaitsDisk(space.directory()));
     }
 
     /// Returns true if the directory has a replica that is still copying from its leader, so that

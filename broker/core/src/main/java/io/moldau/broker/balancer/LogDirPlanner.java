@@ -24,8 +24,8 @@ final class LogDirPlanner {
     /// @param fileSystem equal for directories that share their space, so that a move is useless
     /// @param replicaBytes the size of all its replicas
     /// @param movable the sizes of the replicas that may be moved
-    /// @param isBusy true if it is stalled, or its replicas have yet to copy records from other
-    ///   nodes; its file system then receives nothing
+    /// @param isBusy true if it is stalled or awaits its disk, or its replicas have yet to copy
+    ///   records from other nodes; its file system then receives nothing
     record Directory(
             int index,
             Object fileSystem,

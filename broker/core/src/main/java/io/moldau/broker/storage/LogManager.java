@@ -46,9 +46,9 @@ import org.slf4j.event.Level;
 /// Manages this node's data directories and the assignment of partitions to them.
 ///
 /// A new partition goes to the directory that was requested for it, or else to the online directory
-/// that is not stalled and has the best free space level, the best [DirectoryRanking] and the
-/// fewest partitions, in this order. A cordoned directory is used only if there is no other. The
-/// failure of a directory affects only its own partitions.
+/// that is not stalled, has the best free space level, does not [await its disk][#awaitsDisk], and
+/// has the best [DirectoryRanking] and the fewest partitions, in this order. A cordoned directory
+/// is used only if there is no other. The failure of a directory affects only its own partitions.
 public final class LogManager implements LogProvider, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogManager.class);
     private static final RateLimitedLogger FILE_LIMIT = new RateLimitedLogger(LOGGER, Level.WARN);
@@ -136,6 +136,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
                 .reconcile(nodeId, image);
         expected.entrySet().removeIf(each -> mayHaveLog(each.getKey(), each.getValue(), image));
         if (!expected.isEmpty()) {
+            missing.suspect(managedDirectories);
             missing.add(expected);
             expected.keySet().forEach(assigned::add);
             assigned.awaitWritten(); // The next start may have no other evidence.
@@ -171,7 +172,13 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     @Override
     public void replaceMissing(TopicPartition name, Uuid topicId) {
-        missing.remove(topicId, name.partition());
+        missing.replace(topicId, name.partition());
+    }
+
+    /// Returns true if logs are missing, and their disk may be mounted over the directory.
+    /// Thread-safe.
+    public boolean awaitsDisk(DataDir directory) {
+        return missing.mayReturnTo(directory);
     }
 
     @Override
@@ -406,6 +413,8 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private synchronized ManagedDirectory selectDirectory(TopicPartition name, Uuid topicId) {
         var order = ranking.orderFor(new PartitionId(topicId, name.partition()));
         var requested = preferred.remove(name);
+        // The other directories may have no room for the contents of a replaced disk.
+        boolean isNew = !missing.isOrWasMissing(new AssignedReplicas.Id(topicId, name.partition()));
         var managed =
                 managedDirectories.stream()
                         .filter(candidate -> candidate.dir.isOnline())
@@ -415,6 +424,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
                                         .thenComparing(p -> !p.dir.equals(requested))
                                         .thenComparing(p -> p.dir.stalledMs() > STALLED_MS)
                                         .thenComparing(p -> p.dir.diskSpaceLevel())
+                                        .thenComparing(p -> isNew && awaitsDisk(p.dir))
                                         .thenComparing(p -> p.dir, order)
                                         .thenComparingInt(p -> p.partitions))
                         .orElseThrow(() ->

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -22,6 +23,12 @@ final class MissingReplicas {
     private static final Logger LOGGER = LoggerFactory.getLogger(MissingReplicas.class);
 
     private final Set<AssignedReplicas.Id> missing = ConcurrentHashMap.newKeySet();
+
+    /// The replicas that were missing, and may now get an empty log.
+    private final Set<AssignedReplicas.Id> replaced = ConcurrentHashMap.newKeySet();
+
+    /// The directories that may be the mount point of the disk with the missing logs.
+    private volatile Set<DataDir> suspects = Set.of();
 
     /// Returns the replicas that must have a log at the start. After the replacement of a
     /// directory, the list may be lost or outdated too, so these are all replicas of the node.
@@ -62,7 +69,36 @@ final class MissingReplicas {
         return !missing.isEmpty() && missing.contains(new AssignedReplicas.Id(topicId, partition));
     }
 
+    /// Must be called at the start. A directory is outdated only at the first start without its
+    /// disk. At a later one, it is still without a log.
+    void suspect(List<ManagedDirectory> directories) {
+        boolean isAnyOutdated = directories.stream().anyMatch(each -> each.dir.isOutdated());
+        suspects =
+                directories.stream()
+                        .filter(each ->
+                                isAnyOutdated ? each.dir.isOutdated() : each.partitions == 0)
+                        .map(each -> each.dir)
+                        .collect(Collectors.toSet());
+    }
+
+    /// Returns true if the return of the missing logs may hide what is written to the directory.
+    boolean mayReturnTo(DataDir directory) {
+        return !missing.isEmpty() && suspects.contains(directory);
+    }
+
+    boolean isOrWasMissing(AssignedReplicas.Id replica) {
+        return missing.contains(replica) || replaced.contains(replica);
+    }
+
+    void replace(Uuid topicId, int partition) {
+        var replica = new AssignedReplicas.Id(topicId, partition);
+        replaced.add(replica);
+        missing.remove(replica);
+    }
+
     void remove(Uuid topicId, int partition) {
-        missing.remove(new AssignedReplicas.Id(topicId, partition));
+        var replica = new AssignedReplicas.Id(topicId, partition);
+        missing.remove(replica);
+        replaced.remove(replica);
     }
 }

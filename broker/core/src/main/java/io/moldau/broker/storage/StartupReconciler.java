@@ -3,6 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.log.directory.LogDirectory;
 import io.moldau.log.directory.LogName;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ForeignEpochs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +37,8 @@ record StartupReconciler(
                         .collect(Collectors.groupingBy(FoundLog::name, Collectors.counting()));
         found.sort(
                 Comparator.comparing((FoundLog log) ->
+                                copies.get(log.name()) > 1 ? log.history(image) : History.UNKNOWN)
+                        .thenComparing(log ->
                                 copies.get(log.name()) > 1 && isReplacement(log, nodeId, image))
                         .thenComparing(FoundLog.PREFERRED_FIRST)
                         .thenComparing(
@@ -53,7 +56,8 @@ record StartupReconciler(
                             () -> log.logs().latestEpoch(log.name().partition()),
                             nodeId,
                             image,
-                            assigned));
+                            assigned),
+                    image);
         }
         registerAssigned(nodeId, image);
     }
@@ -78,6 +82,15 @@ record StartupReconciler(
                         .reversed();
     }
 
+    /// How a log relates to the last election that may have lost records, the preferred one first.
+    /// A directory that was absent at the last start can have the current log, for example below a
+    /// mount point.
+    private enum History {
+        CURRENT,
+        UNKNOWN,
+        ABANDONED
+    }
+
     /// A partition directory on disk.
     private record FoundLog(ManagedDirectory managed, LogDirectory logs, LogName name) {
         /// If a partition has two directories, the first in this order is used.
@@ -86,13 +99,32 @@ record StartupReconciler(
                                 log -> log.name.topicId().equals(Uuid.ZERO_UUID))
                         .thenComparing(log -> log.managed.dir.isOutdated());
 
+        History history(ClusterImage image) {
+            var partition = image.partition(name.partition().topic(), name.partition().partition());
+            var loss = partition == null ? null : partition.possibleLoss();
+            if (loss == null || loss.isRuledOut()) {
+                return History.UNKNOWN;
+            }
+            int epoch = logs.latestEpoch(name.partition());
+            if (epoch >= loss.leaderEpoch()) {
+                return History.CURRENT;
+            }
+            // A link copies the same records again, with their epochs.
+            int copiedEpochEnd = image.links().copiedEpochEnd(name.partition().topic());
+            return loss.endOffset() == 0
+                            && epoch >= Math.max(ForeignEpochs.end(partition), copiedEpochEnd)
+                    ? History.ABANDONED
+                    : History.UNKNOWN;
+        }
+
         Recency recency() {
             return new Recency(
                     logs.latestEpoch(name.partition()), managed.dir.modifiedMs(name.partition()));
         }
     }
 
-    private void applyDisposition(FoundLog log, DirectoryDisposition disposition) {
+    private void applyDisposition(
+            FoundLog log, DirectoryDisposition disposition, ClusterImage image) {
         var partition = log.name().partition();
         switch (disposition) {
             case DirectoryDisposition.Keep() -> {
@@ -100,7 +132,7 @@ record StartupReconciler(
                 if (first == null) {
                     log.managed().partitions++;
                 } else {
-                    log.logs().markAsStray(partition, "the partition is also in " + first.dir);
+                    removeSecondLog(log, first, image);
                 }
             }
             case DirectoryDisposition.MoveToTrash() ->
@@ -115,6 +147,22 @@ record StartupReconciler(
                         .log("deleting partition directory");
                 log.logs().deleteClosedLog(partition);
             }
+        }
+    }
+
+    private static void removeSecondLog(FoundLog log, ManagedDirectory first, ClusterImage image) {
+        var name = log.name().partition();
+        var logs = log.logs();
+        var topic = image.topic(name.topic());
+        if (topic.internal() && !logs.wasWritten(logs.pathOf(name))) {
+            logs.deleteClosedLog(name); // Its state is in the quorum.
+            return;
+        }
+        var loss = topic.partitions().get(name.partition()).possibleLoss();
+        int epoch = logs.latestEpoch(name);
+        var stray = logs.markAsStray(name, "the partition is also in " + first.dir);
+        if (loss != null && !loss.isRuledOut() && epoch < loss.leaderEpoch()) {
+            logs.truncatedCopies().onSetAside(log.name(), stray, loss.firstOffset(), epoch);
         }
     }
 

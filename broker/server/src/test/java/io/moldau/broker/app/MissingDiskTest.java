@@ -18,17 +18,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes with two log directories, of which the second has the partition `orders-0`.
 class MissingDiskTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
     @TempDir Path root;
     @AutoClose private final InProcessNodes nodes = new InProcessNodes();
     private int count;
@@ -169,11 +176,14 @@ class MissingDiskTest {
 
         assertServes("after the loss");
         assertThat(strays(disk(1, 2))).containsExactly("orders-0");
-        assertThat(records(disk(1, 2))).contains("first");
+        assertThat(nodes.commands().run("strays export orders"))
+                .singleElement()
+                .asString()
+                .contains("\"value\":\"first\"");
     }
 
-    @Test
-    void aDiskThatHidesTheLogFromAfterAnAcceptedLossStopsThePartitionAgain() throws Exception {
+    /// Accepts the loss, writes `values` to the mount point, and mounts the disk over them.
+    private void hideTheNewLog(String... values) throws Exception {
         fill(1);
         stopAll();
         unmount(1);
@@ -184,14 +194,72 @@ class MissingDiskTest {
                         disk(1, 2)));
         assertStopped();
         acceptLoss();
-        produce(nodes.node(1), "orders", 0, "after the loss");
+        for (var value : values) {
+            produce(nodes.node(1), "orders", 0, value);
+        }
+        assertServes(values);
+        try (var admin = nodes.clients().admin()) {
+            var end = new OffsetAndMetadata(values.length);
+            admin.alterConsumerGroupOffsets("readers", Map.of(ORDERS, end)).all().get();
+        }
         stopAll();
+        mount(1);
+        startAll();
+        assertStopped();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void theLogFromAfterAnAcceptedLossWinsWhenItIsNoLongerHidden(int records) throws Exception {
+        var values = IntStream.range(0, records).mapToObj(i -> "new-" + i).toArray(String[]::new);
+        hideTheNewLog(values);
+        assertThat(records(disk(1, 2))).contains("first");
+        stopAll();
+
+        Files.move(disk(1, 2), disk(1, 3));
+        Files.move(root.resolve("hidden-1"), disk(1, 2));
+        nodes.start(1, settings(1, disk(1, 1), disk(1, 2), disk(1, 3)));
+
+        assertThat(strays(disk(1, 3))).containsExactly("orders-0");
+        assertServes(values);
+    }
+
+    @Test
+    void electingAnAbandonedLogLowersOffsetsToWhereTheLogsDiverge() throws Exception {
+        hideTheNewLog("after the loss");
+
+        acceptLoss();
+
+        assertServes("first");
+        try (var admin = nodes.clients().admin()) {
+            var offsets = admin.listConsumerGroupOffsets("readers").partitionsToOffsetAndMetadata();
+            assertThat(offsets.get().get(ORDERS).offset()).isZero();
+        }
+    }
+
+    @Test
+    void aDiskThatReturnsHidesNoNewPartitionAndLeavesNoStray() throws Exception {
+        fill(1);
+        DataFixture.createAndFill(nodes.node(1), "other", "own");
+        try (var admin = nodes.clients().admin()) {
+            var start = Map.of(ORDERS, new OffsetAndMetadata(0));
+            admin.alterConsumerGroupOffsets("readers", start).all().get();
+        }
+        stopAll();
+        unmount(1);
+        for (var topic : List.of("early", "late")) {
+            startAll();
+            DataFixture.createAndFill(nodes.node(1), topic, "new");
+            stopAll();
+        }
+        assertThat(records(disk(1, 2))).isEmpty();
 
         mount(1);
         startAll();
 
-        assertStopped();
-        assertThat(records(disk(1, 2))).contains("first");
+        assertServes("first");
+        assertThat(consume(nodes.node(1), "late", 1)).hasSize(1);
+        assertThat(strays(disk(1, 1), disk(1, 2))).isEmpty();
     }
 
     @Test

@@ -82,8 +82,12 @@ public final class LostOffsetChecker {
                             .log(Objects.requireNonNull(image.topic(Scenario.TOPIC)).id(), 0);
             long end = Math.max(elected.logEndOffset(), tier == null ? 0 : tier.getEndOffset());
             cluster.context().mark(Mark.COMMITTED_OFFSET_IS_BEYOND_LOG, was > end);
+            var divergence = Objects.requireNonNull(partition.possibleLoss()).divergence();
             InvariantViolation.require(
-                    is == Math.min(was, end),
+                    is
+                            == Math.min(
+                                    was,
+                                    divergence == null ? end : Math.min(end, divergence.offset())),
                     "the committed offset %s became %s in the election of node %s, whose log ends at %s",
                     was,
                     is,
