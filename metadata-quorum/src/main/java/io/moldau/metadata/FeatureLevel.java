@@ -163,6 +163,16 @@ public enum FeatureLevel {
     /// [TransactionImage#aborts()].
     COUNTED_ABORTS(20),
 
+    /// A partition waits for a missing log, and an election that loses records lowers every
+    /// position.
+    MISSING_LOGS(20),
+
+    /// A topic that is restored under its name gets the offsets of its groups.
+    RESTORED_TOPIC_OFFSETS(20),
+
+    /// An undelete can keep the records that have expired in the trash.
+    UNDELETE_KEEPS_EXPIRED(20),
+
     /// A cluster-wide config without `min.insync.replicas` means the derived value, and the stored
     /// replication defaults are deleted.
     DERIVED_REPLICATION(20),

@@ -75,7 +75,7 @@ public final class OffsetsBeyondLog {
 
     private Result apply(OffsetTable table, ClusterImage image) {
         elections.forEach((id, loss) -> lowerCommitted(table, id, loss, image));
-        boolean lowersAll = image.supports(FeatureLevel.DURABLE_WRITES);
+        boolean lowersAll = image.supports(FeatureLevel.MISSING_LOGS);
         var edit = new ImageEdit(image);
         if (lowersAll) {
             lowerPending(image, edit);
@@ -226,7 +226,7 @@ public final class OffsetsBeyondLog {
                     && rows.leaderEpoch(row) >= ForeignEpochs.end(partition)
                     && rows.offset(row) > loss.positionMax(rows.leaderEpoch(row))
                     && rows.expireTimestampMs() != OffsetAndMetadata.COPIED
-                    && image.supports(FeatureLevel.DURABLE_WRITES)) {
+                    && image.supports(FeatureLevel.MISSING_LOGS)) {
                 rows.set(
                         row,
                         rows.partition(row),

@@ -114,7 +114,7 @@ public final class FeatureDecisions {
         }
         if (command instanceof MetadataCommand.RestoreTopic restore
                 && restore.keepsExpired()
-                && !image.supports(FeatureLevel.DURABLE_WRITES)) {
+                && !image.supports(FeatureLevel.UNDELETE_KEEPS_EXPIRED)) {
             return new Outcome.Rejected(
                     Errors.UNSUPPORTED_VERSION,
                     "Keeping the expired records of a restored topic requires a higher feature level: upgrade every node to this version and run 'moldau cluster upgrade finalize'.");

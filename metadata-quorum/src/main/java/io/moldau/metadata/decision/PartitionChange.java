@@ -93,13 +93,13 @@ public final class PartitionChange {
                 && rules.supports(
                         replicas.size() > 1
                                 ? FeatureLevel.LOG_COMPARISONS
-                                : FeatureLevel.DURABLE_WRITES);
+                                : FeatureLevel.MISSING_LOGS);
     }
 
     /// A leader reports only that its log has lost records, which ends its leadership.
     PartitionChange withReport(LogReport report) {
         if (report.nodeId() == before.leader()) {
-            return report.log().hasLostEnd() && rules.supports(FeatureLevel.DURABLE_WRITES)
+            return report.log().hasLostEnd() && rules.supports(FeatureLevel.MISSING_LOGS)
                     ? withoutUnclean(report.nodeId())
                     : this;
         }
@@ -468,7 +468,7 @@ public final class PartitionChange {
                         best, before.leaderEpoch() + 1, edit.timestampMs(), isComplete, earlier);
         if (earlier != null
                 && edit.hasAbandonedLog(owner.getAsInt(), earlier)
-                && rules.supports(FeatureLevel.DURABLE_WRITES)) {
+                && rules.supports(FeatureLevel.MISSING_LOGS)) {
             possibleLoss = possibleLoss.divergingFrom(earlier);
         }
         // The other synced replicas succeed the winner if its disk fails before they have rejoined.

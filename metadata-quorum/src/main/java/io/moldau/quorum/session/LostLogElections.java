@@ -24,7 +24,7 @@ final class LostLogElections {
     ///
     /// @param image an image that includes the registration
     static List<MetadataCommand> of(NodeRegistration registration, ClusterImage image) {
-        if (image.supports(FeatureLevel.DURABLE_WRITES)) {
+        if (image.supports(FeatureLevel.MISSING_LOGS)) {
             return List.of(); // The replicas report their missing logs in the comparison.
         }
         return image.supports(FeatureLevel.REPLICA_REPAIRS)

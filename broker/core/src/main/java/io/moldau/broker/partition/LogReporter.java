@@ -56,7 +56,7 @@ final class LogReporter {
     boolean electsAfterLosses(Uuid topicId) {
         var image = replicaManager.image();
         var topic = image.topic(topicId);
-        return image.supports(FeatureLevel.DURABLE_WRITES) && (topic == null || !topic.internal());
+        return image.supports(FeatureLevel.MISSING_LOGS) && (topic == null || !topic.internal());
     }
 
     void report(ComparedPartition partition, LogRange found) {

@@ -136,7 +136,7 @@ public final class RestorePlanner {
         if (new TopicPositions(backup, topic.build()).isEmpty()) {
             return;
         }
-        if (image.supports(FeatureLevel.DURABLE_WRITES)) {
+        if (image.supports(FeatureLevel.RESTORED_TOPIC_OFFSETS)) {
             restore.setTopics(0, topic).setLoadsOffsets(true);
         } else {
             warnings.add(
