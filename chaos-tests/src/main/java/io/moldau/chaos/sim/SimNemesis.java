@@ -270,7 +270,7 @@ final class SimNemesis {
     }
 
     /// Triggers an unclean election for leaderless partitions if the scenario allows it, as an
-    /// operator would.
+    /// operator would. In any scenario, the operator accepts the loss of a partition's only log.
     void electUncleanLeadersIfAllowed() {
         boolean leaderless = false;
         for (var topic : cluster.metadata().latestImage().topics()) {
@@ -288,7 +288,21 @@ final class SimNemesis {
         }
         if (leaderless && cluster.scenario().allowsUncleanElections()) {
             cluster.metadata().submit(new ElectLeaders(ElectionType.UNCLEAN, null));
+        } else if (leaderless) {
+            acceptLossOfOnlyLogs();
         }
+    }
+
+    /// The topics of a streams group have one replica, also in a scenario that destroys disks.
+    private void acceptLossOfOnlyLogs() {
+        ElectLeaders.unclean(
+                        cluster.metadata().latestImage().topics(),
+                        (topic, index) -> {
+                            var partition = topic.partitions().get(index);
+                            return partition.originalReplicaCount() == 1
+                                    && partition.awaitsMissingLog();
+                        })
+                .ifPresent(cluster.metadata()::submit);
     }
 
     /// Stops injecting faults and ends the active ones.
