@@ -18,7 +18,6 @@ import java.util.stream.IntStream;
 /// Applications use the listener `CLIENT`. If it authenticates or authorizes them, the control
 /// endpoint uses a listener of its own, `CONTROL`, as a super user with a random password.
 final class ClusterLayout {
-    private static final int REPLICAS_MAX = 3;
     private static final int INTER_NODE_PORT_OFFSET = 100;
     private static final String PROTOCOL_MAP = "listener.security.protocol.map";
     private static final String CONTROL_USER = FaultRules.EXEMPT_CLIENT_ID;
@@ -142,11 +141,6 @@ final class ClusterLayout {
             settings.putAll(FAULT_DEFAULTS);
         }
         settings.put("admin.listen", "none");
-        // Tests that cut off both followers expect the leader to accept writes.
-        settings.put("min.insync.replicas", "1");
-        settings.put(
-                "default.replication.factor",
-                Integer.toString(Math.min(spec.nodeCount(), REPLICAS_MAX)));
         settings.put(
                 PROTOCOL_MAP,
                 spec.users().isEmpty() ? "CLIENT:PLAINTEXT" : "CLIENT:SASL_PLAINTEXT");
