@@ -28,9 +28,24 @@ final class DirectoryFingerprint {
 
     private static final String UNKNOWN = "unknown";
 
-    /// Other file systems may be rolled back without a trace: ZFS and those with a server while
-    /// they stay mounted, and Btrfs because its files do not name their block device.
+    /// Other file systems may be rolled back without a trace.
     private static final Set<String> TRUSTED = Set.of("ext4", "xfs", "tmpfs", "overlay");
+
+    /// Local file systems on which a copy of the files is found, but a rollback may not be: ZFS
+    /// stays mounted, and the files of Btrfs do not name their block device.
+    private static final Set<String> WITH_SNAPSHOTS = Set.of("btrfs", "zfs");
+
+    /// Ends the label on those file systems.
+    static final String HIDES_ROLLBACKS = " rollbacks=hidden";
+
+    /// How a directory relates to the one that the previous process stamped.
+    enum Match {
+        SAME,
+        /// Nothing differs, but a rollback might have left no trace, as after a reboot.
+        UNCONFIRMED,
+        /// Something differs, or nothing can be compared.
+        MAY_BE_COPY
+    }
 
     private DirectoryFingerprint() {}
 
@@ -47,15 +62,16 @@ final class DirectoryFingerprint {
             var file = Files.readAttributes(lock, "unix:dev,ino,ctime");
             var device = deviceName((long) file.get("dev"));
             var type = typeOf(lock, device, mounts);
-            if (!TRUSTED.contains(type)) {
+            if (!TRUSTED.contains(type) && !WITH_SNAPSHOTS.contains(type)) {
                 return UNKNOWN;
             }
-            return "device=%s inode=%s changed=%s mount=%s"
+            return "device=%s inode=%s changed=%s mount=%s%s"
                     .formatted(
                             file.get("dev"),
                             file.get("ino"),
                             file.get("ctime"),
-                            mountOf(type, device));
+                            mountOf(type, device),
+                            TRUSTED.contains(type) ? "" : HIDES_ROLLBACKS);
         } catch (IOException | UnsupportedOperationException e) {
             LOGGER.atDebug().addKeyValue("file", lock).setCause(e).log("failed to identify file");
             return UNKNOWN;
@@ -90,25 +106,31 @@ final class DirectoryFingerprint {
         }
     }
 
-    /// Returns true if the directory may be a copy of the one that the previous process stamped. A
-    /// directory without a stamp, as earlier releases leave it, does not count as one.
-    static boolean mayBeCopy(Path directory, Path lock) {
+    /// A directory without a stamp, as earlier releases leave it, does not count as a copy.
+    static Match compare(Path directory, Path lock) {
         var stamp = directory.resolve(DirectoryStamp.FILE);
         try {
             var label =
                     DirectoryStamp.labelIn(Files.readString(stamp, StandardCharsets.ISO_8859_1));
             if (label.isEmpty()) {
-                return false; // The disk was full.
+                return Match.SAME; // The disk was full.
             }
             var times = Files.readAttributes(stamp, "unix:ctime,lastModifiedTime");
-            return label.equals(UNKNOWN)
-                    || !label.equals(of(lock))
-                    || !times.get("ctime").equals(times.get("lastModifiedTime"));
+            if (label.equals(UNKNOWN)
+                    || !identityIn(label).equals(identityIn(of(lock)))
+                    || !times.get("ctime").equals(times.get("lastModifiedTime"))) {
+                return Match.MAY_BE_COPY;
+            }
+            return label.endsWith(HIDES_ROLLBACKS) ? Match.UNCONFIRMED : Match.SAME;
         } catch (NoSuchFileException _) {
-            return false;
+            return Match.SAME;
         } catch (IOException | UnsupportedOperationException e) {
             LOGGER.atDebug().addKeyValue("file", stamp).setCause(e).log("failed to read the stamp");
-            return true;
+            return Match.MAY_BE_COPY;
         }
+    }
+
+    private static String identityIn(String label) {
+        return label.replace(HIDES_ROLLBACKS, "");
     }
 }

@@ -1,5 +1,6 @@
 package io.moldau.broker.app.directory;
 
+import io.moldau.broker.app.directory.DirectoryFingerprint.Match;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.disk.DataDir;
@@ -59,7 +60,7 @@ public final class StartVerdict {
         this.directories = directories;
         this.hasRun = hasRun;
         boolean isSameBoot = UncleanShutdownDetector.isSameBoot(config.metadataDir());
-        metadataMayBeCopy = !isSameBoot || mayBeCopy(config.quorumDir(), QUORUM_LOCK);
+        metadataMayBeCopy = !isSameBoot || compare(config.quorumDir(), QUORUM_LOCK) != Match.SAME;
         for (var dir : directories) {
             var logs = dir.logs();
             boolean wasClosed = logs != null && logs.cleanShutdown();
@@ -71,23 +72,34 @@ public final class StartVerdict {
                 distrustSyncs();
                 add(dir.root(), "it is empty or an older copy", List.of(dir));
             } else if (!wasClosed && !isSameBoot) {
-                onRestart(dir);
-            } else if (!wasClosed && logs != null && mayBeCopy(dir.root(), LogDirectory.LOCK)) {
+                relyOnSyncs(dir, "the machine may have restarted after a crash");
+            } else if (!wasClosed && logs != null) {
+                onKill(dir);
+            }
+        }
+    }
+
+    private void onKill(DataDir dir) {
+        switch (compare(dir.root(), LogDirectory.LOCK)) {
+            case SAME -> {}
+            case UNCONFIRMED ->
+                    relyOnSyncs(dir, "its file system cannot rule out a rollback after a crash");
+            case MAY_BE_COPY -> {
                 distrustSyncs();
                 add(dir.root(), "it may have been copied or remounted after a crash", List.of(dir));
             }
         }
     }
 
-    private void onRestart(DataDir dir) {
+    /// Nothing suggests that the directory has lost records that were synced.
+    private void relyOnSyncs(DataDir dir, String reason) {
         if (syncedTopics.equals(SyncedTopics.ALL)) {
             mark(List.of(dir));
             LOGGER.atInfo()
                     .addKeyValue("directory", dir.root())
-                    .log(
-                            "the machine may have restarted after a crash; all acknowledged records were synced");
+                    .log("{}; all acknowledged records were synced", reason);
         } else {
-            add(dir.root(), "the machine may have restarted after a crash", List.of(dir));
+            add(dir.root(), reason, List.of(dir));
         }
     }
 
@@ -103,8 +115,8 @@ public final class StartVerdict {
         }
     }
 
-    private static boolean mayBeCopy(Path directory, String lock) {
-        return DirectoryFingerprint.mayBeCopy(directory, directory.resolve(lock));
+    private static Match compare(Path directory, String lock) {
+        return DirectoryFingerprint.compare(directory, directory.resolve(lock));
     }
 
     /// Completes the verdict with what the cluster knows. Must run before any log is opened.

@@ -24,7 +24,7 @@ class DirectoryFingerprintTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"btrfs", "smb3", "cifs", "fuse.sshfs", "virtiofs", "9p", "nfs4", "zfs"})
+    @ValueSource(strings = {"smb3", "cifs", "fuse.sshfs", "virtiofs", "9p", "nfs4"})
     void fileSystemThatMayHideARollbackIsUnknown(String type) throws IOException {
         assertThat(fingerprintOfAutomounted(type)).isEqualTo("unknown");
     }
@@ -32,6 +32,17 @@ class DirectoryFingerprintTest {
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "xfs"})
     void localFileSystemIsIdentified(String type) throws IOException {
-        assertThat(fingerprintOfAutomounted(type)).contains("inode=");
+        assertThat(fingerprintOfAutomounted(type))
+                .contains("inode=")
+                .doesNotContain(DirectoryFingerprint.HIDES_ROLLBACKS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"btrfs", "zfs"})
+    void localFileSystemWithSnapshotsIsIdentifiedButMayHideARollback(String type)
+            throws IOException {
+        assertThat(fingerprintOfAutomounted(type))
+                .contains("inode=")
+                .endsWith(DirectoryFingerprint.HIDES_ROLLBACKS);
     }
 }
