@@ -3,18 +3,16 @@ package io.moldau.log.layout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.env.AtomicFile;
+import io.moldau.env.ChecksummedText;
 import io.moldau.env.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.HexFormat;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A text file whose format has no checksum, with a copy that has one: the CRC-32C in a line of its
-/// own, and then the text.
+/// A text file whose format has no checksum, with a copy that is a [ChecksummedText].
 ///
 /// The copy is `<name>.tmp`. Kafka and all versions of Moldau replace such a file by writing to
 /// that name and renaming it, so a copy never outlives the content that it belongs to. It is not
@@ -31,7 +29,7 @@ public final class VerifiedFile {
     public static void write(Disk disk, Path file, String text, boolean durable) {
         AtomicFile.replace(disk, file, UTF_8.encode(text), durable);
         try (var copy = disk.create(copyOf(file))) {
-            AtomicFile.writeFully(copy, UTF_8.encode(withChecksum(text)), 0);
+            AtomicFile.writeFully(copy, ChecksummedText.encode(text), 0);
         } catch (IOException | UncheckedIOException e) {
             LOGGER.atDebug()
                     .addKeyValue("file", copyOf(file))
@@ -42,10 +40,9 @@ public final class VerifiedFile {
 
     /// Returns the text that was written, or an empty one if the file does not exist.
     public static String read(Disk disk, Path file) {
-        var text = textOf(disk, file);
-        var copy = textOf(disk, copyOf(file));
-        var written = copy.substring(copy.indexOf('\n') + 1);
-        if (written.equals(text) || !copy.equals(withChecksum(written)) || !disk.exists(file)) {
+        var text = UTF_8.decode(AtomicFile.read(disk, file)).toString();
+        var written = ChecksummedText.decode(AtomicFile.read(disk, copyOf(file))).orElse(text);
+        if (written.equals(text) || !disk.exists(file)) {
             return text;
         }
         LOGGER.atWarn()
@@ -64,15 +61,5 @@ public final class VerifiedFile {
 
     private static Path copyOf(Path file) {
         return file.resolveSibling(file.getFileName() + COPY_SUFFIX);
-    }
-
-    private static String textOf(Disk disk, Path file) {
-        return UTF_8.decode(AtomicFile.read(disk, file)).toString();
-    }
-
-    private static String withChecksum(String text) {
-        var crc = new CRC32C();
-        crc.update(text.getBytes(UTF_8));
-        return HexFormat.of().toHexDigits((int) crc.getValue()) + '\n' + text;
     }
 }
