@@ -130,7 +130,7 @@ public final class LogJournaling {
     /// Must be called before the log releases its files.
     void release() {
         if (current != null) {
-            journal.onReleased(current);
+            journal.released().add(current);
             current = null;
         }
     }

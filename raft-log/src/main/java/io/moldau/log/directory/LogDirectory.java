@@ -252,7 +252,7 @@ public final class LogDirectory implements AutoCloseable {
             if (log == null) {
                 partitionDirectories.checkNotDisappeared(partition);
                 awaitReleasedLogs(partition);
-                journal.settle(pathOf(partition));
+                journal.released().settle(pathOf(partition));
                 log =
                         opener.open(
                                 partition,
@@ -420,7 +420,7 @@ public final class LogDirectory implements AutoCloseable {
                 if (syncFailures.remove(partition) != null) {
                     SyncFailure.mark(disk, partitionDirectories.of(partition));
                 }
-                journal.settleBeforeRename(pathOf(partition));
+                journal.released().settleBeforeRename(pathOf(partition));
                 trash.add(partition, topicId);
             }
         }
@@ -444,7 +444,7 @@ public final class LogDirectory implements AutoCloseable {
         if (syncFailures.containsKey(partition)) { // The stray may be restored later.
             SyncFailure.mark(disk, partitionDirectories.of(partition));
         }
-        journal.settleBeforeRename(pathOf(partition));
+        journal.released().settleBeforeRename(pathOf(partition));
         var stray = partitionDirectories.markAsStray(partition, reason);
         syncFailures.remove(partition);
         return stray;
@@ -457,7 +457,7 @@ public final class LogDirectory implements AutoCloseable {
             checkpoints.retain(log); // The stray takes the start offset from there.
             logs.remove(log.partition(), log);
             release(log);
-            journal.settleBeforeRename(log.directory());
+            journal.released().settleBeforeRename(log.directory());
             return partitionDirectories.markAsStray(log.partition(), reason);
         }
     }
@@ -519,7 +519,7 @@ public final class LogDirectory implements AutoCloseable {
         syncFailures.remove(partition);
         var directory = pathOf(partition);
         var renamed = partitionDirectories.rename(partition, PartitionDirectoryName.DELETED);
-        journal.discard(directory);
+        journal.released().discard(directory);
         return renamed;
     }
 
@@ -540,11 +540,12 @@ public final class LogDirectory implements AutoCloseable {
     public void maintainJournal() {
         journal.maintain();
         for (var partition : abandoned) {
-            if (journal.isUnsettled(pathOf(partition)) && !syncFailures.containsKey(partition)) {
+            if (journal.released().contains(pathOf(partition))
+                    && !syncFailures.containsKey(partition)) {
                 synchronized (lockFor(partition)) {
                     var pending = releasedLogOps.get(partition);
                     if (pending == null || !pending.isRunning()) {
-                        journal.trySettle(pathOf(partition));
+                        journal.released().trySettle(pathOf(partition));
                     }
                 }
             }

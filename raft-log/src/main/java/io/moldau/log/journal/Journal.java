@@ -5,14 +5,11 @@ import io.moldau.env.Disk;
 import io.moldau.env.Tasks;
 import io.moldau.log.segment.FilePool;
 import io.moldau.log.segment.PooledFile;
-import io.moldau.log.segment.Segment;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -45,9 +42,7 @@ public final class Journal {
     private final FilePool pool;
     private final Executor background;
     private final AtomicLong nextSegmentId = new AtomicLong();
-
-    /// The segments of released logs that still have their markers, by partition directory.
-    private final Map<Path, JournaledSegment> released = new ConcurrentHashMap<>();
+    private final ReleasedSegments released;
 
     private volatile JournalLimits limits = JournalLimits.DEFAULTS;
     private volatile @Nullable Enabled enabled;
@@ -65,6 +60,7 @@ public final class Journal {
         this.clock = clock;
         this.pool = pool;
         this.background = background;
+        this.released = new ReleasedSegments(disk, pool);
     }
 
     /// Restores the segments from the files that an earlier process has left, and deletes those.
@@ -213,75 +209,8 @@ public final class Journal {
         }
     }
 
-    /// Takes over the segment of a log that is about to release its files. Does no I/O. Its entries
-    /// stay until [#settle] or [#discard] is called for its directory.
-    public void onReleased(JournaledSegment segment) {
-        segment.onReleased();
-        released.put(segment.file().directory(), segment);
-    }
-
-    /// Makes a released log independent of the journal. Must be called before its directory is
-    /// opened again, and should be before it is renamed.
-    ///
-    /// @throws UncheckedIOException on a disk error, or if a sync of the log has failed. The
-    ///   entries then stay, and the next start replays them.
-    public void settle(Path directory) {
-        var segment = released.get(directory);
-        if (segment != null) {
-            synchronized (segment) {
-                settle(directory, segment);
-            }
-        }
-    }
-
-    /// Returns true if the directory's log was released, and has not been settled since.
-    public boolean isUnsettled(Path directory) {
-        return released.containsKey(directory);
-    }
-
-    private void settle(Path directory, JournaledSegment segment) {
-        if (disk.exists(segment.marker())) {
-            var file = Segment.open(disk, pool, directory, segment.file().baseOffset(), 0).file();
-            try {
-                segment.cancelThrough(file);
-            } finally {
-                file.abandon();
-            }
-        } else if (disk.exists(directory)) { // An earlier attempt may have deleted the marker.
-            disk.syncDirectory(directory);
-        }
-        discard(directory);
-    }
-
-    /// Like [#settle], but leaves a failure to be reported when the entries' file is due.
-    public void trySettle(Path directory) {
-        try {
-            settle(directory);
-        } catch (UncheckedIOException e) {
-            LOGGER.atDebug().setCause(e).log("failed to sync a closed log");
-        }
-    }
-
-    /// Like [#settle], for a directory that is about to be renamed whatever the outcome.
-    public void settleBeforeRename(Path directory) {
-        try {
-            settle(directory);
-        } catch (UncheckedIOException e) {
-            released.remove(directory);
-            LOGGER.atWarn()
-                    .addKeyValue("directory", directory)
-                    .setCause(e)
-                    .log(
-                            "failed to sync a closed log; the journal keeps its records until a restart");
-        }
-    }
-
-    /// Gives up the entries of a released log that is being deleted.
-    public void discard(Path directory) {
-        var segment = released.remove(directory);
-        if (segment != null) {
-            segment.discard();
-        }
+    public ReleasedSegments released() {
+        return released;
     }
 
     /// Deletes the journal after all logs were closed. Returns false if it must stay for the next
@@ -292,7 +221,7 @@ public final class Journal {
             if (state != null) {
                 state.files().closeAndDelete();
             }
-            released.values().forEach(segment -> disk.delete(segment.marker()));
+            released.deleteMarkers();
             return true;
         } catch (UncheckedIOException e) {
             LOGGER.atWarn()

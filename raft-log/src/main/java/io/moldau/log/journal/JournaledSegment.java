@@ -143,7 +143,7 @@ public final class JournaledSegment {
     /// Makes the journal's copy of the bytes below `position` unnecessary.
     ///
     /// @throws UncheckedIOException if the sync fails, or the log was released and not yet
-    ///   [settled][Journal#settle]
+    ///   [settled][ReleasedSegments#settle]
     void syncBelow(int position, boolean isGradual) {
         if (!isUnsyncedBelow(position)) {
             return;
