@@ -94,27 +94,20 @@ public record PartitionImage(
     }
 
     public PartitionImage withEpochs(int newLeaderEpoch, int newPartitionEpoch) {
-        return new PartitionImage(
-                leader,
-                newLeaderEpoch,
-                newPartitionEpoch,
-                replicas,
-                isr,
-                elr,
-                lastKnownElr,
-                addingReplicas,
-                removingReplicas,
-                comparison,
-                possibleLoss,
-                removals);
+        return with(newLeaderEpoch, newPartitionEpoch, possibleLoss);
     }
 
     /// Also increases the partition epoch.
     public PartitionImage withPossibleLoss(PossibleLoss loss) {
+        return with(leaderEpoch, partitionEpoch + 1, loss);
+    }
+
+    private PartitionImage with(
+            int newLeaderEpoch, int newPartitionEpoch, @Nullable PossibleLoss loss) {
         return new PartitionImage(
                 leader,
-                leaderEpoch,
-                partitionEpoch + 1,
+                newLeaderEpoch,
+                newPartitionEpoch,
                 replicas,
                 isr,
                 elr,

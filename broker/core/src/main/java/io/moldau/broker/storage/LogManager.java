@@ -76,7 +76,6 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final Set<TopicPartition> unresolvedMoves = ConcurrentHashMap.newKeySet();
 
     private List<InterruptedMoves.Move> interruptedMoves = List.of();
-    private volatile boolean hasJournals;
     private volatile Set<Uuid> trashedAtStart = Set.of();
     private volatile @Nullable Set<TopicPartition> foundAtStart;
     private final AtomicLong corruptions = new AtomicLong();
@@ -218,8 +217,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     /// The last release would not replay a journal, so none exists while a rollback is possible.
     private void enableJournals(ClusterImage image) {
-        if (!hasJournals && image.supports(FeatureLevel.DURABLE_WRITES)) {
-            hasJournals = true;
+        if (image.supports(FeatureLevel.DURABLE_WRITES)) {
             managedDirectories.forEach(ManagedDirectory::enableJournal);
         }
     }
