@@ -37,7 +37,8 @@ public final class OffsetCheckpoint {
     public static Map<TopicPartition, Long> read(Disk disk, Path file) {
         var offsets = new HashMap<TopicPartition, Long>();
         var lines = CheckpointFile.parse(VerifiedFile.read(disk, file));
-        if (lines.isEmpty() && disk.exists(file)) {
+        // The high watermarks are not synced, so any power failure can leave them incomplete.
+        if (lines.isEmpty() && disk.exists(file) && !file.endsWith(HIGH_WATERMARKS)) {
             LOGGER.atWarn().addKeyValue("file", file).log("ignoring corrupt checkpoint file");
         }
         for (var line : lines.orElse(List.of())) {
