@@ -8,6 +8,7 @@ import io.moldau.quorum.controller.ProgressReport.SyncTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /// What the heartbeats of one incarnation of a node show about its progress.
@@ -20,6 +21,10 @@ final class NodeProgress {
     private final DelayHistory metadata;
     private final Map<String, DelayHistory> disks = new TreeMap<>();
     private final Map<String, SyncHistory> syncs = new TreeMap<>();
+
+    /// The latest report of each directory. One that only syncs slowly is not in every heartbeat.
+    private final Map<String, Directory> reportedDirectories = new TreeMap<>();
+
     private final long firstSeenMs;
     private ProgressReport report = ProgressReport.NONE;
     private boolean hasHeartbeat;
@@ -97,6 +102,7 @@ final class NodeProgress {
 
     private void updateDisks(ProgressReport next, long stepMs, long nowMs) {
         for (var directory : next.directories()) {
+            reportedDirectories.put(directory.path(), directory);
             disks.computeIfAbsent(directory.path(), _ -> new DelayHistory(settings, firstSeenMs));
         }
         disks.forEach((path, history) -> {
@@ -131,9 +137,8 @@ final class NodeProgress {
     List<Impairment> slowDisks() {
         return report.syncTimes().stream()
                 .filter(this::isLastinglySlow)
-                .flatMap(time ->
-                        report.directories().stream()
-                                .filter(each -> each.path().equals(time.path())))
+                .map(time -> reportedDirectories.get(time.path()))
+                .filter(Objects::nonNull)
                 .map(directory -> impairment(Cause.DISK_SLOW, directory))
                 .toList();
     }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param sentAtMs the node's monotonic clock, or [#UNKNOWN_TIME]. It lets the controller tell the
 ///   node's pauses from its own
 /// @param metadataStalledMs for how long the node's metadata log has made no progress
-/// @param directories the data directories; those that are neither waiting, low nor slow to sync
-///   may be omitted
+/// @param directories the data directories; those that are neither waiting nor low may be omitted.
+///   One that syncs slowly must be in a report every few seconds
 /// @param syncTimes those of the log directories that have synced recently
 public record ProgressReport(
         long sentAtMs,

@@ -37,12 +37,16 @@ class SlowSyncsTest extends ControllerFixture {
         private LongSupplier syncMs = () -> 1;
         private boolean isAwaited = true;
         private boolean holdsMetadata = true;
+        private boolean reportsDirectory = true;
 
         void sendHeartbeat() {
             var time = new SyncTime("/data", 1_000 * syncMs.getAsLong(), isAwaited, holdsMetadata);
-            var directory = new Directory("/data", 0, false, PARTITIONS);
+            var directories =
+                    reportsDirectory
+                            ? List.of(new Directory("/data", 0, false, PARTITIONS))
+                            : List.<Directory>of();
             var other = new SyncTime("/other", 1_000, false, !holdsMetadata);
-            var report = new ProgressReport(nowMs, 0, List.of(directory), List.of(time, other));
+            var report = new ProgressReport(nowMs, 0, directories, List.of(time, other));
             step(new Heartbeat(session, nowMs, nowMs, false, report));
         }
     }
@@ -122,6 +126,20 @@ class SlowSyncsTest extends ControllerFixture {
                 .containsExactly(new Impairment(DISK_SLOW, "/data", PARTITIONS));
         assertThat(changes()).containsExactly(2);
         assertThat(effectsOf(TransferLeadership.class)).isEmpty();
+    }
+
+    @Test
+    void usesThePartitionsOfAnEarlierHeartbeat() {
+        start(3);
+        setSyncMs(50, 2);
+        run(STEP_MS);
+        node(2).reportsDirectory = false;
+
+        run(MINUTE_MS);
+
+        assertThat(image.nodes().get(2).impairments())
+                .containsExactly(new Impairment(DISK_SLOW, "/data", PARTITIONS));
+        assertThat(changes()).containsExactly(2);
     }
 
     @Test

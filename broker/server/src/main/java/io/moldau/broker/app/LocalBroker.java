@@ -31,6 +31,10 @@ final class LocalBroker implements LocalNode {
     /// The lowest value of `broker.slow.sync.threshold.ms`.
     private static final long REPORTED_SYNC_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /// How often a directory that only syncs slowly is reported. That can last for ever, and the
+    /// report lists all its partitions. The controller needs longer to find it slow.
+    private static final long SLOW_REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     /// After this stall of all data directories, the threads that serve the sockets are considered
     /// blocked.
     private static final long BLOCKED_MS = 1_000;
@@ -48,6 +52,7 @@ final class LocalBroker implements LocalNode {
     private final Path metadataDir;
     private @Nullable Set<PartitionId> remaining;
     private long lostRolesNanos;
+    private long nextSlowReportNanos = clock.monotonicNanos();
     private boolean suspended;
 
     LocalBroker(
@@ -81,9 +86,16 @@ final class LocalBroker implements LocalNode {
 
     @Override
     public List<ProgressReport.Directory> directories() {
+        long nowNanos = clock.monotonicNanos();
+        boolean reportsSlow = nowNanos - nextSlowReportNanos >= 0;
+        if (reportsSlow) {
+            nextSlowReportNanos = nowNanos + SLOW_REPORT_INTERVAL_NANOS;
+        }
         return directories.stream()
                 .filter(directory ->
-                        isLow(directory) || isStalled(directory) || maySyncSlowly(directory))
+                        isLow(directory)
+                                || isStalled(directory)
+                                || (reportsSlow && maySyncSlowly(directory)))
                 .map(directory ->
                         new ProgressReport.Directory(
                                 directory.root().toString(),
