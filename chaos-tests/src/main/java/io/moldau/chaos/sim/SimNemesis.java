@@ -302,7 +302,10 @@ final class SimNemesis {
                             return partition.originalReplicaCount() == 1
                                     && partition.awaitsMissingLog();
                         })
-                .ifPresent(cluster.metadata()::submit);
+                .ifPresent(election -> {
+                    cluster.context().mark(Mark.LOSS_OF_ONLY_LOG_IS_ACCEPTED, true);
+                    cluster.metadata().submit(election);
+                });
     }
 
     /// Stops injecting faults and ends the active ones.

@@ -108,6 +108,9 @@ enum NamedScenario {
                     .faults(400, DISK_LOSS)
                     .faults(10_000, UNCLEAN_ELECTION),
             Mark.STREAMS_TOPIC_IS_LEADERLESS),
+    STREAMS_GROUP_WITH_MOVES_AND_LOST_DISKS(
+            shape(3, 2, GROUPS, STREAMS_GROUPS, BALANCER).faults(200, DISK_LOSS),
+            Mark.LOSS_OF_ONLY_LOG_IS_ACCEPTED),
     ONLY_REPLICA_WITH_RESTARTS(shape(1, 1, TIERING).faults(200, KILL), Mark.COMMIT_AT_TAKEOVER),
     ONLY_REPLICA_WITH_FAILED_SYNCS(
             shape(1, 1).flushing().faults(100, DELETION).faults(400, FAILED_SYNC),

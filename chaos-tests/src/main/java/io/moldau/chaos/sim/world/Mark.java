@@ -64,6 +64,8 @@ public enum Mark {
     OFFSETS_PARTITION_IS_RECREATED,
     /// An internal topic of a streams group needs an operator's unclean election.
     STREAMS_TOPIC_IS_LEADERLESS,
+    /// The operator accepts the loss of an only log in a scenario without unclean elections.
+    LOSS_OF_ONLY_LOG_IS_ACCEPTED,
     /// A client deletes records on an only replica whose log has failed.
     DELETION_ON_FAILED_LOG,
     /// An only replica applies retention before its node has registered.
