@@ -102,6 +102,7 @@ public record BalancerStatus(
 
     /// @param nodeId the node that the replica must leave, or -1
     /// @param cause a phrase with the cause and the remedy
+    /// @param hasNoLeader false if the partition only waits for a log that an online node lacks
     public record Blocked(
             String topic,
             int partition,

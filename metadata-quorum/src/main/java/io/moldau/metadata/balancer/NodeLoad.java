@@ -15,13 +15,15 @@ import java.util.Set;
 /// @param disks the file systems of those directories. A node of an earlier release reports none,
 ///   and is treated as having one.
 /// @param offlineReplicas the replicas in failed log directories
+/// @param corruptReplicas the replicas with corrupt records that have not been repaired
 public record NodeLoad(
         Map<PartitionId, Long> sizes,
         long capacityBytes,
         long freeBytes,
         List<LogDirMove> logDirMoves,
         List<Disk> disks,
-        Set<PartitionId> offlineReplicas) {
+        Set<PartitionId> offlineReplicas,
+        Set<PartitionId> corruptReplicas) {
 
     /// @param freeBytes excludes what the moves between the node's directories have yet to copy
     /// @param incoming the replicas on the disk that a reassignment is adding
@@ -39,14 +41,14 @@ public record NodeLoad(
         }
     }
 
-    /// The load of a node without a failed directory.
+    /// The load of a node without a failed directory or a corrupt replica.
     public NodeLoad(
             Map<PartitionId, Long> sizes,
             long capacityBytes,
             long freeBytes,
             List<LogDirMove> logDirMoves,
             List<Disk> disks) {
-        this(sizes, capacityBytes, freeBytes, logDirMoves, disks, Set.of());
+        this(sizes, capacityBytes, freeBytes, logDirMoves, disks, Set.of(), Set.of());
     }
 
     /// Returns true if the reports include the partition's size. A replica that is not in sync may

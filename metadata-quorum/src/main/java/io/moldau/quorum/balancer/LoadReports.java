@@ -54,6 +54,11 @@ final class LoadReports {
         return loads;
     }
 
+    boolean isCorrupt(int nodeId, PartitionId id) {
+        var load = loads.get(nodeId);
+        return load != null && load.corruptReplicas().contains(id);
+    }
+
     /// Returns 0 if the size is unknown.
     long sizeOf(int nodeId, PartitionId id) {
         var load = loads.get(nodeId);

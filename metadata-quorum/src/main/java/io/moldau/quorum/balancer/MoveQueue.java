@@ -46,7 +46,7 @@ final class MoveQueue {
         var slots = new Slots(movesPerNode * SMALL_MOVES);
         for (var move : running.all()) {
             var partition = image.partition(move.id);
-            if (partition != null && isCopying(partition, image)) {
+            if (partition != null && !move.waitsAtCorruption && isCopying(partition, image)) {
                 slots.take(move.reason, partition.leader(), move.adding, move.totalBytes);
             }
         }

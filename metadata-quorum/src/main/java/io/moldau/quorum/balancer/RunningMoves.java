@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Tracks the progress of all reassignments, including those of operators and of earlier
 /// controllers.
 final class RunningMoves {
+    /// The records before and after corrupt ones may still be copied.
+    private static final long CORRUPTION_STALL_MS = 30_000;
+
     private final Map<PartitionId, Move> moves = new LinkedHashMap<>();
     private ClusterImage image = ClusterImage.empty();
 
@@ -27,6 +30,9 @@ final class RunningMoves {
         long copiedBytes;
         long totalBytes;
         long progressedAtMs;
+
+        /// Whether the leader has corrupt records, and the copy has stopped.
+        boolean waitsAtCorruption;
 
         /// A cancellation is skipped while the added replica is electable.
         long cancelAgainAtMs = Long.MIN_VALUE;
@@ -75,6 +81,9 @@ final class RunningMoves {
             if (partition != null && reason != null) {
                 move.reason = reason;
                 measure(move, partition, reports, nowMs);
+                move.waitsAtCorruption =
+                        nowMs - move.progressedAtMs >= CORRUPTION_STALL_MS
+                                && reports.isCorrupt(partition.leader(), move.id);
             } else {
                 boolean reached = partition != null && partition.replicas().equals(move.target);
                 ended.add(new Ended(move, reached ? partition : null));

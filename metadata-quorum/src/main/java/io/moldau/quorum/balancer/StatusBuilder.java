@@ -13,6 +13,7 @@ import io.moldau.metadata.balancer.BalancerStatus.Node;
 import io.moldau.metadata.balancer.BalancerStatus.NodeState;
 import io.moldau.metadata.balancer.BalancerStatus.Progress;
 import io.moldau.metadata.balancer.BalancerStatus.State;
+import io.moldau.quorum.balancer.plan.AwaitedLog;
 import io.moldau.quorum.balancer.plan.LastTrashedCopies;
 import io.moldau.quorum.balancer.plan.Plan;
 import io.moldau.quorum.balancer.plan.Plan.Hold;
@@ -246,12 +247,12 @@ record StatusBuilder(
                 move.copiedBytes,
                 move.totalBytes,
                 nowMs - move.progressedAtMs,
-                waitingFor(partition));
+                waitingFor(move, partition));
     }
 
-    private String waitingFor(PartitionImage partition) {
+    private String waitingFor(RunningMoves.Move move, PartitionImage partition) {
         if (partition.leader() == PartitionImage.NO_LEADER) {
-            return "a leader";
+            return AwaitedLog.describe(nameOf(move.id), partition, image).orElse("a leader");
         }
         for (int nodeId : partition.addingReplicas()) {
             var node = image.node(nodeId);
@@ -265,6 +266,10 @@ record StatusBuilder(
             if (load != null && load.freeBytes() <= 0 && !partition.isr().contains(nodeId)) {
                 return "disk space on node " + nodeId;
             }
+        }
+        if (move.waitsAtCorruption) {
+            return "an intact copy of records that are corrupt on node %s; start the other replicas, or accept the loss with unclean.leader.election.enable=true on the topic"
+                    .formatted(partition.leader());
         }
         return partition.reassigning() && partition.isr().containsAll(partition.addingReplicas())
                 ? "more target replicas to be in sync"

@@ -19,6 +19,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterReassignments;
 import io.moldau.metadata.MetadataCommand.Reassignment;
 import io.moldau.metadata.MoveReason;
+import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.BalancerStatus.Load;
@@ -436,6 +437,62 @@ class BalancerCoreTest {
         reportEmptyLog(cluster, 1);
 
         assertThat(cluster.partitions("single").getFirst().isr()).containsExactly(1);
+    }
+
+    @Test
+    void aMoveThatWaitsForAMissingLogSaysSoAndEndsAfterAnUncleanElection() {
+        // given
+        var cluster = ModelCluster.of(2);
+        cluster.createManually("single", List.of(List.of(2)), MIB);
+        cluster.copies = false;
+        cluster.request(new StartDrain(Drain.of(2)));
+        cluster.run(5_000);
+        cluster.fence(2);
+        cluster.apply(Images.node(2, 99, null, false));
+        cluster.apply(Images.report(2, "single", LogRange.MISSING, null, cluster.image));
+        cluster.apply(Images.unfence(2, cluster.image));
+        reportEmptyLog(cluster, 1);
+        cluster.run(2 * INTERVAL_MS);
+        var waiting = cluster.status();
+
+        // when
+        cluster.apply(new MetadataCommand.ElectLeaders(MetadataCommand.ElectionType.UNCLEAN, null));
+        cluster.copies = true;
+        cluster.runUntilIdle();
+
+        // then
+        var blocked = waiting.blocked().getFirst();
+        assertThat(List.of(blocked.cause(), waiting.running().getFirst().waitingFor()))
+                .allSatisfy(text ->
+                        assertThat(text)
+                                .contains("missing", "node 2", "elect single --unclean")
+                                .doesNotContain("offline"));
+        assertThat(blocked.hasNoLeader()).as("starting the node would help").isFalse();
+        assertThat(cluster.partitions("single").getFirst().replicas()).containsExactly(1);
+    }
+
+    @Test
+    void movesThatWaitAtCorruptRecordsSaySoAndDoNotDelayTheOthers() {
+        // given
+        var cluster = ModelCluster.of(2);
+        cluster.createManually("corrupt", List.of(List.of(2), List.of(2)), 200 * MIB);
+        cluster.createManually("intact", List.of(List.of(2)), 100 * MIB);
+        var topicId = cluster.image.topic("corrupt").id();
+        cluster.corrupt.addAll(List.of(new PartitionId(topicId, 0), new PartitionId(topicId, 1)));
+
+        // when
+        cluster.request(new StartDrain(Drain.of(2)));
+        cluster.run(4 * INTERVAL_MS);
+
+        // then
+        assertThat(cluster.partitions("intact").getFirst().replicas()).containsExactly(1);
+        assertThat(cluster.status().running())
+                .hasSize(2)
+                .allSatisfy(move ->
+                        assertThat(move.waitingFor())
+                                .contains(
+                                        "corrupt on node 2",
+                                        "unclean.leader.election.enable=true"));
     }
 
     private static void reportEmptyLog(ModelCluster cluster, int node) {

@@ -269,7 +269,7 @@ class BalancerSafetyTest {
         var incoming = Set.of(new PartitionId(Images.id(1), 3));
         var disks =
                 List.of(new NodeLoad.Disk(10, 4, incoming), new NodeLoad.Disk(20, -1, Set.of()));
-        var load = new NodeLoad(Map.of(), 30, 5, List.of(), disks);
+        var load = new NodeLoad(Map.of(), 30, 5, List.of(), disks, Set.of(), incoming);
 
         var encoded = BalancerStatusCodec.encode(load);
 

@@ -52,6 +52,9 @@ final class ModelCluster {
     /// removed.
     final Map<Integer, Set<PartitionId>> offline = new HashMap<>();
 
+    /// The partitions whose leader has corrupt records, at which all followers wait.
+    final Set<PartitionId> corrupt = new HashSet<>();
+
     final Set<Integer> unresponsive = new HashSet<>();
     ClusterImage image =
             Images.after(new MetadataCommand.SetClusterId("model"), ClusterImage.empty());
@@ -254,7 +257,10 @@ final class ModelCluster {
                                                 .has(node, Impairment.Cause.DISK_STALLED)
                                         || partition.isr().contains(node))
                         .toList();
-        if (!copies || partition.leader() < 0 || partition.isr().containsAll(live)) {
+        if (!copies
+                || corrupt.contains(id)
+                || partition.leader() < 0
+                || partition.isr().containsAll(live)) {
             copyingSinceMs.remove(id);
         } else if (isCopied(id)) {
             sentBytes.remove(id);
@@ -291,7 +297,8 @@ final class ModelCluster {
                             Math.max(0, capacity - used),
                             List.of(),
                             List.of(),
-                            Set.copyOf(offline.getOrDefault(nodeId, Set.of()))));
+                            Set.copyOf(offline.getOrDefault(nodeId, Set.of())),
+                            Set.copyOf(corrupt)));
         });
         loads.putAll(reports);
         return loads;

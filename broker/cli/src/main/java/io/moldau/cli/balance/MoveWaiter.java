@@ -155,7 +155,7 @@ public record MoveWaiter(BalancerClient balancer, CliSession session) {
         var leaderless = sorted.stream().filter(offline::contains).map(Object::toString).toList();
         if (leaderless.size() == running.size()) {
             return new Check.Impossible(
-                    "No replica of %s is available to copy from. The reassignment continues when one returns."
+                    "No replica of %s is available to copy from. The reassignment continues when one returns. For the cause, see 'moldau cluster health'."
                             .formatted(NameLists.abbreviate(leaderless)));
         }
         var subject = Words.count(running.size(), "partition") + " to move";

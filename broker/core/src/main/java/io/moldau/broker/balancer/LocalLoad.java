@@ -78,7 +78,16 @@ public final class LocalLoad {
                 free,
                 moves.stream().map(this::describe).toList(),
                 disks,
-                offlineReplicas());
+                offlineReplicas(),
+                corruptReplicas());
+    }
+
+    private Set<PartitionId> corruptReplicas() {
+        return replicaManager
+                .index()
+                .corrupt()
+                .map(replica -> new PartitionId(replica.topicId(), replica.name().partition()))
+                .collect(Collectors.toSet());
     }
 
     private Set<PartitionId> offlineReplicas() {

@@ -36,6 +36,7 @@ public final class BalancerStatusCodec {
         load.logDirMoves().forEach(move -> proto.addLogDirMoves(encode(move)));
         load.disks().forEach(disk -> proto.addDisks(encode(disk)));
         proto.addAllOffline(encodeIds(load.offlineReplicas()));
+        proto.addAllCorrupt(encodeIds(load.corruptReplicas()));
         return proto.build();
     }
 
@@ -85,7 +86,8 @@ public final class BalancerStatusCodec {
                 proto.getFreeBytes(),
                 proto.getLogDirMovesList().stream().map(BalancerStatusCodec::decode).toList(),
                 proto.getDisksList().stream().map(BalancerStatusCodec::decode).toList(),
-                decodeIds(proto.getOfflineList()));
+                decodeIds(proto.getOfflineList()),
+                decodeIds(proto.getCorruptList()));
     }
 
     public static Status encode(BalancerStatus status) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -261,7 +262,15 @@ final class RepairPlanner {
                 .formatted(subject, thresholds.diskLimitPercent());
     }
 
-    private static String noLeader(PlannedPartition partition) {
+    private Optional<String> awaitedLog(PlannedPartition partition) {
+        return AwaitedLog.describe(partition.topic.name(), partition.image, model.image);
+    }
+
+    private String noLeader(PlannedPartition partition) {
+        var awaited = awaitedLog(partition);
+        if (awaited.isPresent()) {
+            return "it waits for " + awaited.get();
+        }
         if (partition.image.needsUncleanElection()) {
             return "it has no leader, because no replica is known to have its records; see"
                     + " 'moldau partitions elect --unclean'";
@@ -281,7 +290,8 @@ final class RepairPlanner {
                         nodeId,
                         reason,
                         cause,
-                        partition.image.leader() == PartitionImage.NO_LEADER));
+                        partition.image.leader() == PartitionImage.NO_LEADER
+                                && awaitedLog(partition).isEmpty()));
     }
 
     /// Spreads each partition over as many racks as possible, provided that every broker has one.

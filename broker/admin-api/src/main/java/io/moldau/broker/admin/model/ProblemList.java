@@ -244,7 +244,7 @@ public final class ProblemList {
         addPartition(
                 ProblemKind.LOG_CORRUPT,
                 "corrupt records on node " + node,
-                "Check its disk. Unless another replica repairs them, restore the topic from a backup, or delete their segment with 'moldau topics trim'; the node's log names it",
+                "Check its disk. Unless another replica repairs them, restore the topic from a backup, or delete their segment with 'moldau topics trim'; the node's log names it. Followers and moves wait at these records, unless you accept their loss with unclean.leader.election.enable=true on the topic",
                 partition);
     }
 
