@@ -56,6 +56,9 @@ public final class BalancerCore {
     /// Null while the premises have no plan.
     private @Nullable Plan plan;
 
+    /// The plan's blocked moves whose partitions had no leader.
+    private List<BalancerStatus.Blocked> awaitingLeaders = List.of();
+
     private long plannedAtMs;
     private long planDueMs;
     private boolean hasMovedSincePlan;
@@ -104,6 +107,9 @@ public final class BalancerCore {
             movedAtMs.clear(); // A new node needs its share of the partitions that just moved.
         }
         checkPremises(nowMs);
+        if (awaitingLeaders.stream().anyMatch(this::hasLeader)) {
+            planDueMs = Math.min(planDueMs, nowMs);
+        }
         if (isSubmitting) {
             return;
         }
@@ -132,6 +138,11 @@ public final class BalancerCore {
             isSubmitting = true;
             effects.add(new BalancerEffect.Submit(new ChangeBalancer(new MoveReplicas(moves))));
         }
+    }
+
+    private boolean hasLeader(BalancerStatus.Blocked move) {
+        var partition = image.partition(move.topic(), move.partition());
+        return partition != null && partition.leader() != PartitionImage.NO_LEADER;
     }
 
     private void checkPremises(long nowMs) {
@@ -255,6 +266,7 @@ public final class BalancerCore {
             return;
         }
         queue.replaceAll(plan.steps());
+        awaitingLeaders = plan.blocked().stream().filter(move -> !hasLeader(move)).toList();
         hasMovedSincePlan = false;
         plannedAtMs = nowMs;
         // A plan for an even load runs to its end, because a new one would stop at the tolerance.

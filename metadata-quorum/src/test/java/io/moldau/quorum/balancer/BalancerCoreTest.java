@@ -495,6 +495,29 @@ class BalancerCoreTest {
                                         "unclean.leader.election.enable=true"));
     }
 
+    @Test
+    void aBlockedDrainContinuesAsSoonAsItsPartitionHasALeader() {
+        // given
+        var cluster = ModelCluster.of(2);
+        cluster.createManually("single", List.of(List.of(2)), MIB);
+        cluster.fence(2);
+        cluster.apply(Images.node(2, 99, null, false));
+        cluster.apply(Images.report(2, "single", LogRange.MISSING, null, cluster.image));
+        cluster.apply(Images.unfence(2, cluster.image));
+        cluster.request(new StartDrain(Drain.of(2)));
+        cluster.run(5_000);
+        var blocked = cluster.status().blocked();
+
+        // when
+        cluster.apply(new MetadataCommand.ElectLeaders(MetadataCommand.ElectionType.UNCLEAN, null));
+        cluster.run(2_000);
+
+        // then
+        assertThat(blocked).hasSize(1);
+        assertThat(cluster.status().blocked()).isEmpty();
+        assertThat(cluster.partitions("single").getFirst().targetReplicas()).containsExactly(1);
+    }
+
     private static void reportEmptyLog(ModelCluster cluster, int node) {
         var log = new LogRange(0, 0, 0, List.of());
         cluster.apply(Images.report(node, "single", log, null, cluster.image));
