@@ -34,22 +34,21 @@ record StartupReconciler(
         }
         var copies =
                 found.stream()
-                        .collect(Collectors.groupingBy(FoundLog::name, Collectors.counting()));
-        found.sort(
-                Comparator.comparing((FoundLog log) ->
-                                copies.get(log.name()) > 1 ? log.history(image) : History.UNKNOWN)
-                        .thenComparing(log ->
-                                copies.get(log.name()) > 1 && isReplacement(log, nodeId, image))
-                        .thenComparing(FoundLog.PREFERRED_FIRST)
-                        .thenComparing(
-                                log ->
-                                        copies.get(log.name()) > 1
-                                                ? log.recency()
-                                                : Recency.ONLY_COPY,
-                                Recency.NEWEST_FIRST));
-        for (var log : found) {
+                        .collect(
+                                Collectors.groupingBy(
+                                        log -> log.name().partition(), Collectors.counting()));
+        var candidates =
+                found.stream()
+                        .map(log ->
+                                copies.get(log.name().partition()) > 1
+                                        ? Candidate.ofDuplicate(log, nodeId, image)
+                                        : Candidate.ofOnlyCopy(log))
+                        .sorted(Candidate.PREFERRED_FIRST)
+                        .toList();
+        for (var candidate : candidates) {
+            var log = candidate.log();
             applyDisposition(
-                    log,
+                    candidate,
                     DirectoryDisposition.of(
                             log.name(),
                             log.managed().dir.isOutdated(),
@@ -72,59 +71,81 @@ record StartupReconciler(
                 && !log.logs().wasWritten(log.logs().pathOf(name));
     }
 
-    /// Tells the current copy of a replica from the one that was left in a failed directory when
-    /// the replica was removed, and later added again.
-    private record Recency(int latestEpoch, long modifiedMs) {
-        static final Recency ONLY_COPY = new Recency(0, 0);
-        static final Comparator<Recency> NEWEST_FIRST =
-                Comparator.comparingInt(Recency::latestEpoch)
-                        .thenComparingLong(Recency::modifiedMs)
-                        .reversed();
-    }
-
-    /// How a log relates to the last election that may have lost records, the preferred one first.
-    /// A directory that was absent at the last start can have the current log, for example below a
-    /// mount point.
+    /// How a log relates to the last election that may have lost records. A directory that was
+    /// absent at the last start can have the current log, for example below a mount point.
     private enum History {
+        /// Written since the election.
         CURRENT,
         UNKNOWN,
-        ABANDONED
+        /// Last written before the election. It may be the elected log, or have lost records.
+        EARLIER,
+        /// Last written before the election, which gave up all of its records.
+        ABANDONED;
+
+        static History of(TopicPartition name, int latestEpoch, ClusterImage image) {
+            var partition = image.partition(name.topic(), name.partition());
+            var loss = partition == null ? null : partition.possibleLoss();
+            if (loss == null || loss.isRuledOut()) {
+                return UNKNOWN;
+            }
+            if (latestEpoch >= loss.leaderEpoch()) {
+                return CURRENT;
+            }
+            // A link copies the same records again, with their epochs.
+            int copiedEpochEnd =
+                    Math.max(
+                            ForeignEpochs.end(partition),
+                            image.links().copiedEpochEnd(name.topic()));
+            if (latestEpoch >= 0 && latestEpoch < copiedEpochEnd) {
+                return UNKNOWN;
+            }
+            return loss.endOffset() == 0 && latestEpoch >= 0 ? ABANDONED : EARLIER;
+        }
     }
 
     /// A partition directory on disk.
-    private record FoundLog(ManagedDirectory managed, LogDirectory logs, LogName name) {
-        /// If a partition has two directories, the first in this order is used.
-        static final Comparator<FoundLog> PREFERRED_FIRST =
-                Comparator.<FoundLog, Boolean>comparing(
-                                log -> log.name.topicId().equals(Uuid.ZERO_UUID))
-                        .thenComparing(log -> log.managed.dir.isOutdated());
+    private record FoundLog(ManagedDirectory managed, LogDirectory logs, LogName name) {}
 
-        History history(ClusterImage image) {
-            var partition = image.partition(name.partition().topic(), name.partition().partition());
-            var loss = partition == null ? null : partition.possibleLoss();
-            if (loss == null || loss.isRuledOut()) {
-                return History.UNKNOWN;
-            }
-            int epoch = logs.latestEpoch(name.partition());
-            if (epoch >= loss.leaderEpoch()) {
-                return History.CURRENT;
-            }
-            // A link copies the same records again, with their epochs.
-            int copiedEpochEnd = image.links().copiedEpochEnd(name.partition().topic());
-            return loss.endOffset() == 0
-                            && epoch >= Math.max(ForeignEpochs.end(partition), copiedEpochEnd)
-                    ? History.ABANDONED
-                    : History.UNKNOWN;
+    /// A log with the facts that decide between the logs of one partition. The last two tell the
+    /// current copy of a replica from the one that was left in a failed directory when the replica
+    /// was removed, and later added again.
+    private record Candidate(
+            FoundLog log,
+            History history,
+            boolean isReplacement,
+            int latestEpoch,
+            long modifiedMs) {
+        /// If a partition has two directories, the first in this order is used.
+        static final Comparator<Candidate> PREFERRED_FIRST =
+                Comparator.comparing(
+                                (Candidate each) -> each.log.name.topicId().equals(Uuid.ZERO_UUID))
+                        .thenComparing(each -> each.history != History.CURRENT)
+                        .thenComparing(each -> each.history == History.ABANDONED)
+                        .thenComparing(Candidate::isReplacement)
+                        .thenComparing(each -> each.log.managed.dir.isOutdated())
+                        .thenComparing(Candidate::latestEpoch, Comparator.reverseOrder())
+                        .thenComparing(Candidate::modifiedMs, Comparator.reverseOrder());
+
+        /// Reads no file.
+        static Candidate ofOnlyCopy(FoundLog log) {
+            return new Candidate(log, History.UNKNOWN, false, 0, 0);
         }
 
-        Recency recency() {
-            return new Recency(
-                    logs.latestEpoch(name.partition()), managed.dir.modifiedMs(name.partition()));
+        static Candidate ofDuplicate(FoundLog log, int nodeId, ClusterImage image) {
+            var name = log.name().partition();
+            int latestEpoch = log.logs().latestEpoch(name);
+            return new Candidate(
+                    log,
+                    History.of(name, latestEpoch, image),
+                    StartupReconciler.isReplacement(log, nodeId, image),
+                    latestEpoch,
+                    log.managed().dir.modifiedMs(name));
         }
     }
 
     private void applyDisposition(
-            FoundLog log, DirectoryDisposition disposition, ClusterImage image) {
+            Candidate candidate, DirectoryDisposition disposition, ClusterImage image) {
+        var log = candidate.log();
         var partition = log.name().partition();
         switch (disposition) {
             case DirectoryDisposition.Keep() -> {
@@ -132,7 +153,7 @@ record StartupReconciler(
                 if (first == null) {
                     log.managed().partitions++;
                 } else {
-                    removeSecondLog(log, first, image);
+                    removeSecondLog(candidate, first, image);
                 }
             }
             case DirectoryDisposition.MoveToTrash() ->
@@ -150,19 +171,21 @@ record StartupReconciler(
         }
     }
 
-    private static void removeSecondLog(FoundLog log, ManagedDirectory first, ClusterImage image) {
+    private static void removeSecondLog(
+            Candidate second, ManagedDirectory first, ClusterImage image) {
+        var log = second.log();
         var name = log.name().partition();
         var logs = log.logs();
         var topic = image.topic(name.topic());
         if (topic.internal() && !logs.wasWritten(logs.pathOf(name))) {
-            logs.deleteClosedLog(name); // Its state is in the quorum.
+            logs.deleteClosedLog(name); // It has never had a record.
             return;
         }
-        var loss = topic.partitions().get(name.partition()).possibleLoss();
-        int epoch = logs.latestEpoch(name);
         var stray = logs.markAsStray(name, "the partition is also in " + first.dir);
-        if (loss != null && !loss.isRuledOut() && epoch < loss.leaderEpoch()) {
-            logs.truncatedCopies().onSetAside(log.name(), stray, loss.firstOffset(), epoch);
+        if (second.history() == History.EARLIER || second.history() == History.ABANDONED) {
+            var loss = topic.partitions().get(name.partition()).possibleLoss();
+            logs.truncatedCopies()
+                    .onSetAside(log.name(), stray, loss.firstOffset(), second.latestEpoch());
         }
     }
 
