@@ -29,7 +29,8 @@ public final class SchemaIdDecisions {
     }
 
     /// Gives a range to a cluster that has received records before it had nodes or the feature
-    /// level.
+    /// level. Must follow each command that raises the level, adds a node, or loads the IDs of
+    /// another cluster without [#separate].
     public static Decision update(Decision decision) {
         var image = decision.image();
         var schemas = image.schemas();

@@ -81,15 +81,17 @@ public final class MetadataMachine {
             return new Decision(image, rejection);
         }
         var decision = TieredTopicTracker.update(command, image, dispatch(command, image));
-        return FirstBrokerTracker.update(image, SchemaIdDecisions.update(decision));
+        return FirstBrokerTracker.update(image, decision);
     }
 
     private static Decision dispatch(MetadataCommand command, ClusterImage image) {
         return switch (command) {
             case SetClusterId setId -> setClusterId(setId, image);
-            case RaiseFeatureLevel raise -> FeatureDecisions.raise(raise, image);
+            case RaiseFeatureLevel raise ->
+                    SchemaIdDecisions.update(FeatureDecisions.raise(raise, image));
             case RequireFeatureLevel _ -> Decision.done(image);
-            case RegisterNode register -> NodeDecisions.register(register, image);
+            case RegisterNode register ->
+                    SchemaIdDecisions.update(NodeDecisions.register(register, image));
             case AllocateProducerIds allocate -> NodeDecisions.allocateProducerIds(allocate, image);
             case CreateTopic create -> TopicDecisions.create(create, image);
             case DeleteTopic delete -> TopicDecisions.delete(delete, image);
@@ -126,15 +128,19 @@ public final class MetadataMachine {
             case ConfirmTxnMarkers confirm -> TransactionDecisions.confirmMarkers(confirm, image);
             case ExpireTransactionalIds expire ->
                     TransactionDecisions.expireTransactionalIds(expire, image);
-            case MetadataCommand.ImportFromKafka(var step) -> ImportDecisions.decide(step, image);
+            case MetadataCommand.ImportFromKafka(var step) ->
+                    SchemaIdDecisions.update(ImportDecisions.decide(step, image));
             case MetadataCommand.ShareCommand share -> ShareGroupDecisions.decide(share, image);
             case MetadataCommand.ChangeTiering(var change) -> StoreDecisions.decide(change, image);
             case MetadataCommand.ChangeBackups(var change) ->
                     StoreDecisions.decide(
-                            change, image, () -> BackupDecisions.decide(change, image));
-            case MetadataCommand.LoadRestoredMetadata load -> RestoreDecisions.load(load, image);
+                            change,
+                            image,
+                            () -> SchemaIdDecisions.update(BackupDecisions.decide(change, image)));
+            case MetadataCommand.LoadRestoredMetadata load ->
+                    SchemaIdDecisions.update(RestoreDecisions.load(load, image));
             case MetadataCommand.ChangeRegistry(var change) ->
-                    RegistryDecisions.decide(change, image);
+                    SchemaIdDecisions.update(RegistryDecisions.decide(change, image));
             case ChangeLink change -> LinkDecisions.decide(change, image);
             case MetadataCommand.ChangeBalancer change -> BalancerDecisions.decide(change, image);
             case SecurityCommand security -> SecurityDecisions.decide(security, image);
