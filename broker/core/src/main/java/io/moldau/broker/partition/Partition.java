@@ -316,7 +316,7 @@ public final class Partition implements MovableLog, AppendTarget {
                         whenReady(() -> {
                             var successor = successor();
                             if (successor == null) {
-                                components.transactionAppender.onRejected(
+                                components.firstBatches.onRejected(
                                         producer, sequence, transactionV2);
                             } else {
                                 successor.onUnverified(producer, sequence, transactionV2);
@@ -482,7 +482,7 @@ public final class Partition implements MovableLog, AppendTarget {
     /// get a retriable error.
     void handOver(Partition next) {
         indexEntry.remove();
-        next.components.transactionAppender.inherit(components.transactionAppender);
+        next.components.firstBatches.inherit(components.firstBatches);
         move.handOver(next.move);
         requests.failAsNotLeader(Errors.NOT_LEADER_OR_FOLLOWER);
     }

@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.partition.append.AppendsAwaitingLeadership;
+import io.moldau.broker.partition.append.FirstBatchCheck;
 import io.moldau.broker.partition.append.LeaderAppender;
 import io.moldau.broker.partition.append.LinkWriteCheck;
 import io.moldau.broker.partition.append.PendingCut;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaComponents implements ReplicaListener {
     final PendingCut pendingCut = new PendingCut();
     final Replica replica;
+    final FirstBatchCheck firstBatches;
     final TransactionAppender transactionAppender;
     final LinkWriteCheck linkCheck;
     final PartitionTier tier;
@@ -50,9 +52,12 @@ final class ReplicaComponents implements ReplicaListener {
         this.traffic = traffic;
         this.heldAppendTarget = heldAppendTarget;
         this.replica = newReplica.apply(this);
-        this.transactionAppender = new TransactionAppender(context, replica, image, pendingCut);
+        this.firstBatches = new FirstBatchCheck(context.clock());
+        this.transactionAppender =
+                new TransactionAppender(context, replica, image, pendingCut, firstBatches);
         this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
-        this.appender = new LeaderAppender(context, replica, transactionAppender, linkCheck);
+        this.appender =
+                new LeaderAppender(context, replica, transactionAppender, linkCheck, firstBatches);
         this.tier = new PartitionTier(replica, remoteLogs);
         this.recordDeleter = new RecordDeleter(context, replica, linkCheck, tier, pendingCut);
         var deletionLimit = new DeletionLimit(context, remoteLogs, onDeletable);

@@ -1,133 +1,130 @@
 package io.moldau.broker.partition.append;
 
-import static java.util.Objects.requireNonNull;
-
 import io.moldau.env.Clock;
-import io.moldau.log.AppendResult;
-import io.moldau.log.PartitionLog;
-import io.moldau.log.batch.BatchLayout;
 import io.moldau.metadata.ProducerEpoch;
-import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the second batch of an idempotent producer from becoming its first: in an empty log, and
-/// in any log after the first batch has been rejected. If it did, the retry of the first batch
-/// would be out of order for ever. Confined to the partition's shard thread.
-///
-/// A producer that has written to a deleted topic of the same name also starts above sequence 0,
-/// and `OUT_OF_ORDER_SEQUENCE_NUMBER` is fatal for its oldest batch in librdkafka. So the error is
-/// one that every client retries. Clients retry their oldest batch first, which tells the two
-/// apart.
+/// Makes a producer that has no batch in the log start with its oldest rejected batch. The log lets
+/// such a producer start with any sequence, and if a later batch came first, the retry of the
+/// rejected one would be out of order for ever. Confined to the partition's shard thread.
 @NullMarked
-final class FirstBatchCheck {
+public final class FirstBatchCheck {
     /// A producer that has not retried within the longest default `delivery.timeout.ms` has left.
     static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-    /// Further producers may start anywhere.
-    private static final int PRODUCERS_MAX = 64;
-
-    /// By producer id. Null while there are none, as in most partitions.
-    private @Nullable Map<Long, Attempt> attempts;
+    /// Beyond this many producers, the oldest entry is dropped and its producer may start anywhere.
+    static final int PRODUCERS_MAX = 64;
 
     private final Clock clock;
+
+    /// By producer id. Null while there are none, as in most partitions.
+    private @Nullable SequencedMap<Long, Rejections> rejections;
+
     private long rejectedNanos;
 
-    /// The latest series of a producer's batches with rising sequences. Each series replaces the
-    /// previous one, which may have been a late request for a batch that the producer never
-    /// retries.
-    private record Attempt(short epoch, int oldest, int newest) {
-        Attempt then(int sequence) {
-            return new Attempt(epoch, sequence > newest ? oldest : sequence, sequence);
+    /// @param oldest the lowest rejected sequence
+    /// @param last the sequence that was rejected last
+    /// @param isVersion2 whether the producer has used transaction version 2, in which every epoch
+    ///   starts at 0
+    private record Rejections(short epoch, int oldest, int last, boolean isVersion2) {
+        Rejections then(Rejections next) {
+            if (next.epoch < epoch) {
+                return this;
+            }
+            int lowest = next.epoch > epoch ? next.oldest : Math.min(oldest, next.oldest);
+            return new Rejections(next.epoch, lowest, next.last, isVersion2);
         }
     }
 
-    FirstBatchCheck(Clock clock) {
+    public FirstBatchCheck(Clock clock) {
         this.clock = clock;
     }
 
-    /// Notes a batch that was rejected for a reason other than [#check]. If the producer sends it
-    /// again, whole or split, a later batch is not its oldest.
-    void onRejected(ByteBuffer records, Errors error) {
-        boolean isSentAgain =
-                error == Errors.MESSAGE_TOO_LARGE
-                        || error.exception() instanceof RetriableException;
-        if (!isSentAgain
-                || records.remaining() < BatchLayout.HEADER_BYTES
-                || TransactionAppender.isTransactional(records)) {
-            return;
+    /// Takes over the state of a partition that has changed its shard.
+    public void inherit(FirstBatchCheck predecessor) {
+        rejections = predecessor.rejections;
+        rejectedNanos = predecessor.rejectedNanos;
+    }
+
+    /// Notes a batch that no later one may overtake.
+    ///
+    /// @param sequence may be negative if it is from a corrupt batch
+    public void onRejected(ProducerEpoch producer, int sequence, boolean isVersion2) {
+        if (rejections == null) {
+            rejections = new LinkedHashMap<>();
         }
-        var producer = TransactionAppender.producerOf(records);
-        int sequence = TransactionAppender.sequenceOf(records);
-        var attempt = attemptOf(producer);
-        if (attempt != null) {
-            requireNonNull(attempts).put(producer.producerId(), attempt.then(sequence));
-        } else if (producer.producerId() >= 0 && sequence == 0 && begin(producer, sequence)) {
-            rejectedNanos = clock.monotonicNanos();
+        int valid = Math.max(0, sequence);
+        rejections.merge(
+                producer.producerId(),
+                new Rejections(producer.epoch(), valid, valid, isVersion2),
+                Rejections::then);
+        if (rejections.size() > PRODUCERS_MAX) {
+            rejections.pollFirstEntry();
+        }
+        rejectedNanos = clock.monotonicNanos();
+    }
+
+    /// Ends the check of a producer whose oldest batch has been appended or has failed for good.
+    void forget(ProducerEpoch producer) {
+        if (rejections != null) {
+            rejections.remove(producer.producerId());
+            rejections = rejections.isEmpty() ? null : rejections;
         }
     }
 
-    /// Returns false if there is no room for the producer.
-    private boolean begin(ProducerEpoch producer, int sequence) {
-        attempts = attempts == null ? new HashMap<>() : attempts;
-        if (attempts.size() >= PRODUCERS_MAX) {
+    /// Returns false if no producer is expected to retry.
+    boolean awaitsRetries() {
+        if (rejections != null && clock.monotonicNanos() - rejectedNanos > RETRY_NANOS_MAX) {
+            rejections = null;
+        }
+        return rejections != null;
+    }
+
+    /// Returns true if the batch would overtake a rejected one.
+    boolean overtakes(ProducerEpoch producer, int sequence) {
+        var known = rejectionsOf(producer);
+        if (known == null) {
             return false;
         }
-        attempts.merge(
-                producer.producerId(),
-                new Attempt(producer.epoch(), sequence, sequence),
-                (known, next) -> next.epoch() > known.epoch() ? next : known);
+        return known.isVersion2()
+                ? sequence != 0
+                : known.epoch() == producer.epoch() && sequence > known.oldest();
+    }
+
+    /// Returns true if the producer must first retry, to show that this batch is its oldest. The
+    /// batch then counts as rejected.
+    ///
+    /// Unlike a transactional producer, an idempotent one has no abort after which it starts anew,
+    /// so it must get past a rejected batch that it never sends again, such as that of a late
+    /// request. Clients retry their oldest batch first, so a sequence that does not rise begins a
+    /// new attempt, which replaces what is known. Two attempts must begin with the same batch.
+    ///
+    /// @param isLogEmpty if true, an earlier batch may have been rejected before this node led the
+    ///   partition, or acknowledged by a deleted topic of the same name
+    boolean requiresRetry(ProducerEpoch producer, int sequence, boolean isLogEmpty) {
+        if (sequence <= 0) {
+            return false;
+        }
+        var known = rejectionsOf(producer);
+        if (known == null || known.epoch() != producer.epoch()) {
+            // Without room, the producers would drop each other's entries and never start.
+            if (!isLogEmpty || (rejections != null && rejections.size() >= PRODUCERS_MAX)) {
+                return false;
+            }
+        } else if (sequence == known.oldest()) {
+            return false;
+        } else if (sequence <= known.last()) {
+            forget(producer);
+        }
+        onRejected(producer, sequence, false);
         return true;
     }
 
-    /// Returns null if the batch, which is not validated yet, may be passed to the log.
-    AppendResult.@Nullable Rejected check(ByteBuffer records, PartitionLog log) {
-        if ((log.logEndOffset() > 0 && attempts == null)
-                || records.remaining() < BatchLayout.HEADER_BYTES) {
-            return null;
-        }
-        if (log.logEndOffset() > 0 && clock.monotonicNanos() - rejectedNanos > RETRY_NANOS_MAX) {
-            attempts = null;
-            return null;
-        }
-        var producer = TransactionAppender.producerOf(records);
-        int sequence = TransactionAppender.sequenceOf(records);
-        if (producer.producerId() < 0 || sequence < 0) {
-            return null;
-        }
-        var attempt = attemptOf(producer);
-        if (sequence == 0
-                || (attempt != null && sequence == attempt.oldest())
-                || log.transactions().hasBatchesOf(producer.producerId())) {
-            forget(producer);
-            return null;
-        }
-        if (attempt != null) {
-            requireNonNull(attempts).put(producer.producerId(), attempt.then(sequence));
-        } else if (log.logEndOffset() > 0 || !begin(producer, sequence)) {
-            return null;
-        }
-        rejectedNanos = clock.monotonicNanos();
-        return AppendResult.Rejected.of(
-                Errors.LEADER_NOT_AVAILABLE,
-                "producer %s is new in the partition, but starts with sequence number %s; retry its oldest batch"
-                        .formatted(producer.producerId(), sequence));
-    }
-
-    private @Nullable Attempt attemptOf(ProducerEpoch producer) {
-        var attempt = attempts == null ? null : attempts.get(producer.producerId());
-        return attempt != null && attempt.epoch() == producer.epoch() ? attempt : null;
-    }
-
-    private void forget(ProducerEpoch producer) {
-        if (attempts != null) {
-            attempts.remove(producer.producerId());
-            attempts = attempts.isEmpty() ? null : attempts;
-        }
+    private @Nullable Rejections rejectionsOf(ProducerEpoch producer) {
+        return rejections == null ? null : rejections.get(producer.producerId());
     }
 }

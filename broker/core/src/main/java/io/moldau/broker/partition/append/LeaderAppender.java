@@ -7,12 +7,15 @@ import io.moldau.broker.replica.ReplicaLogHandle;
 import io.moldau.env.Tasks;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
+import io.moldau.log.batch.BatchLayout;
 import io.moldau.metadata.DecidedTransaction;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /// Appends produced records to a partition that this node leads, and delays each response until the
 /// records are committed or flushed, as required. Confined to the partition's shard thread.
@@ -37,9 +40,10 @@ public final class LeaderAppender {
             ReplicaContext context,
             Replica replica,
             TransactionAppender transactions,
-            LinkWriteCheck linkCheck) {
+            LinkWriteCheck linkCheck,
+            FirstBatchCheck firstBatches) {
         this.linkCheck = linkCheck;
-        this.firstBatches = new FirstBatchCheck(context.clock());
+        this.firstBatches = firstBatches;
         this.context = context;
         this.replica = replica;
         this.logHandle = replica.logHandle();
@@ -56,40 +60,85 @@ public final class LeaderAppender {
 
     /// See `Partition.append`. This node must be the leader.
     public void append(ByteBuffer records, AppendOptions options, Consumer<AppendResult> callback) {
-        if (options.acksAll() && replica.view().isUnderMinIsr()) {
-            firstBatches.onRejected(records, Errors.NOT_ENOUGH_REPLICAS);
-            callback.accept(notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS));
-            return;
-        }
-        if (logHandle.diskSpaceLevel() != DiskSpaceLevel.ENOUGH) {
-            firstBatches.onRejected(records, Errors.KAFKA_STORAGE_ERROR);
-            callback.accept(storageFailure(logHandle.diskFullMessage()));
-            return;
-        }
         var result = catchStorageErrors(() -> write(records, options));
         respond(result, options.acksAll(), options.timeoutMs(), callback);
     }
 
     private AppendResult write(ByteBuffer records, AppendOptions options) {
-        if (isAdopting()) {
-            return adopting();
-        }
-        var rejection = linkCheck.check(records);
+        var rejection = checkPartition(records, options);
         if (rejection != null) {
+            if (isSentAgain(rejection)) {
+                awaitRetry(records, options);
+            }
             return rejection;
         }
-        if (TransactionAppender.isTransactional(records)) {
-            return transactions.append(records, options);
+        return TransactionAppender.isTransactional(records)
+                ? transactions.append(records, options)
+                : writeOutsideTransaction(records, options);
+    }
+
+    /// Returns null if the partition can take the batch now.
+    private @Nullable AppendResult checkPartition(ByteBuffer records, AppendOptions options) {
+        if (options.acksAll() && replica.view().isUnderMinIsr()) {
+            return notEnoughReplicas(Errors.NOT_ENOUGH_REPLICAS);
         }
-        var gap = firstBatches.check(records, logHandle.log());
-        if (gap != null) {
-            return gap;
+        if (logHandle.diskSpaceLevel() != DiskSpaceLevel.ENOUGH) {
+            return storageFailure(logHandle.diskFullMessage());
+        }
+        return isAdopting() ? adopting() : linkCheck.check(records);
+    }
+
+    private AppendResult writeOutsideTransaction(ByteBuffer records, AppendOptions options) {
+        var log = logHandle.log();
+        boolean isEmpty = log.logEndOffset() == 0;
+        boolean isChecked = (isEmpty || firstBatches.awaitsRetries()) && hasProducer(records);
+        var producer = isChecked ? TransactionAppender.producerOf(records) : null;
+        if (producer != null && !log.transactions().hasBatchesOf(producer.producerId())) {
+            int sequence = TransactionAppender.sequenceOf(records);
+            if (firstBatches.requiresRetry(producer, sequence, isEmpty)) {
+                // In librdkafka, OUT_OF_ORDER_SEQUENCE_NUMBER is fatal for the oldest batch.
+                return AppendResult.Rejected.of(
+                        Errors.LEADER_NOT_AVAILABLE,
+                        "producer %s is new in the partition, but starts with sequence number %s; retry its oldest batch"
+                                .formatted(producer.producerId(), sequence));
+            }
         }
         var result = replica.append(records, options.prepared(), AppendMode.CLIENT);
-        if (result instanceof AppendResult.Rejected rejected) {
-            firstBatches.onRejected(records, rejected.error());
+        if (isSentAgain(result)) {
+            awaitRetry(records, options);
+        } else if (producer != null) {
+            firstBatches.forget(producer);
         }
         return result;
+    }
+
+    /// Keeps the later batches of a producer that is new in the partition behind a rejected one.
+    private void awaitRetry(ByteBuffer records, AppendOptions options) {
+        if (!hasProducer(records)) {
+            return;
+        }
+        var producer = TransactionAppender.producerOf(records);
+        // A rejection does not load the producer state.
+        var log = logHandle.isOpen() ? logHandle.log().transactions() : null;
+        if (log == null || !log.isLoaded() || !log.hasBatchesOf(producer.producerId())) {
+            firstBatches.onRejected(
+                    producer,
+                    TransactionAppender.sequenceOf(records),
+                    options.transactionV2() && TransactionAppender.isTransactional(records));
+        }
+    }
+
+    /// The batch is not validated yet.
+    private static boolean hasProducer(ByteBuffer records) {
+        return records.remaining() >= BatchLayout.HEADER_BYTES
+                && BatchLayout.producerId(records, records.position()) >= 0;
+    }
+
+    /// Returns true if the producer sends the batch again, whole or split.
+    private static boolean isSentAgain(AppendResult result) {
+        return result instanceof AppendResult.Rejected rejected
+                && (rejected.error() == Errors.MESSAGE_TOO_LARGE
+                        || rejected.error().exception() instanceof RetriableException);
     }
 
     /// See `Partition.writeMarker`. This node must be the leader.

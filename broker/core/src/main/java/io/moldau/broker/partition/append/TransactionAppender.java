@@ -43,7 +43,7 @@ public final class TransactionAppender {
     private final Supplier<ClusterImage> image;
     private final PendingCut pendingCut;
     private final PartitionId partition;
-    private FirstSequences firstSequences = new FirstSequences();
+    private final FirstBatchCheck firstBatches;
 
     /// The log end offset at which the metadata last had no transaction in this partition.
     private long stableEndOffset = -1;
@@ -60,7 +60,9 @@ public final class TransactionAppender {
             ReplicaContext context,
             Replica replica,
             Supplier<ClusterImage> image,
-            PendingCut pendingCut) {
+            PendingCut pendingCut,
+            FirstBatchCheck firstBatches) {
+        this.firstBatches = firstBatches;
         this.pendingCut = pendingCut;
         this.context = context;
         this.replica = replica;
@@ -104,9 +106,9 @@ public final class TransactionAppender {
         }
         var result = appendFirst(records, producer, openEpoch, options);
         if (!(result instanceof AppendResult.Rejected)) {
-            firstSequences.remove(producer);
+            firstBatches.forget(producer);
         } else if (!log.hasBatchesOf(producer.producerId())) {
-            onRejected(producer, sequenceOf(records), options.transactionV2());
+            firstBatches.onRejected(producer, sequenceOf(records), options.transactionV2());
         }
         return result;
     }
@@ -128,16 +130,6 @@ public final class TransactionAppender {
         return result;
     }
 
-    /// Takes over the state of a partition that has changed its shard.
-    public void inherit(TransactionAppender predecessor) {
-        firstSequences = predecessor.firstSequences;
-    }
-
-    /// Keeps the producer's first batch from skipping one that was rejected.
-    public void onRejected(ProducerEpoch producer, int sequence, boolean transactionV2) {
-        firstSequences.limit(producer, sequence, transactionV2);
-    }
-
     /// Appends the first batch of a transaction in this partition.
     ///
     /// @param openEpoch the epoch of the producer's transaction that is open in the log, or -1
@@ -155,7 +147,7 @@ public final class TransactionAppender {
             boolean skipsBatch =
                     options.transactionV2()
                             ? sequence != 0
-                            : !firstSequences.allows(producer, sequence);
+                            : firstBatches.overtakes(producer, sequence);
             if (skipsBatch && !replica.logHandle().log().transactions().hasBatchesOf(producerId)) {
                 return rejectSequenceGap(records, options);
             }
@@ -163,7 +155,7 @@ public final class TransactionAppender {
             // librdkafka would abort, although it only has to repeat the earlier batch first.
             return options.aborts() > 0
                             && hasError(result, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER)
-                            && !firstSequences.allows(producer, sequence)
+                            && firstBatches.overtakes(producer, sequence)
                     ? AppendResult.Rejected.of(
                             Errors.NOT_ENOUGH_REPLICAS, "an earlier batch has to be sent again")
                     : result;
@@ -356,7 +348,7 @@ public final class TransactionAppender {
             }
             if (!log.transactions().hasBatchesOf(producer.producerId())) {
                 // The log lets a producer that it knows only from a marker start with any sequence.
-                firstSequences.limit(
+                firstBatches.onRejected(
                         new ProducerEpoch(producer.producerId(), decided.markerEpoch()), 0, false);
             }
         }
