@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The view that handlers have of the connection on which a request arrived.
 public interface ClientConnection {
+    /// The software name and version of a client that has not sent them.
+    String UNKNOWN_SOFTWARE = "unknown";
+
     /// The name of the listener that accepted the connection, such as `PLAINTEXT`.
     String listener();
 
@@ -55,13 +58,18 @@ public interface ClientConnection {
     /// Records the software name and version that the client sent in ApiVersions v3+ (KIP-511).
     void clientSoftware(String name, String version);
 
-    /// Returns `unknown` until the client has sent its software name.
+    /// Returns [#UNKNOWN_SOFTWARE] until the client has sent its software name.
     default String clientSoftwareName() {
-        return "unknown";
+        return UNKNOWN_SOFTWARE;
     }
 
     default String clientSoftwareVersion() {
-        return "unknown";
+        return UNKNOWN_SOFTWARE;
+    }
+
+    /// Returns true if the client has sent its software name.
+    default boolean hasNamedSoftware() {
+        return !clientSoftwareName().equals(UNKNOWN_SOFTWARE);
     }
 
     /// Returns the accumulator for the thread time spent on the current request, or null if the

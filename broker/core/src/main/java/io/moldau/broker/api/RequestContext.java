@@ -71,7 +71,7 @@ public record RequestContext(
     /// See [ProducerRequest#parts()].
     public ProducerRequest producerRequest(Supplier<List<?>> parts) {
         // KafkaJS, which does not name its software, gives up or moves records to other partitions.
-        boolean retries = !connection.clientSoftwareName().equals("unknown");
+        boolean retries = connection.hasNamedSoftware();
         return new ProducerRequest(connection.number(), connection::close, retries, parts);
     }
 

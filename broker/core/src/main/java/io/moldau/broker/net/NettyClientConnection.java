@@ -44,8 +44,8 @@ final class NettyClientConnection implements ClientConnection {
     private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
     private volatile @Nullable LastFetch lastFetch;
     private volatile boolean hasFetchedRecords;
-    private volatile String softwareName = "unknown";
-    private volatile String softwareVersion = "unknown";
+    private volatile String softwareName = UNKNOWN_SOFTWARE;
+    private volatile String softwareVersion = UNKNOWN_SOFTWARE;
 
     /// @param closeAfterResponses the task that [#close()] runs on the event loop
     NettyClientConnection(
