@@ -174,11 +174,9 @@ public record OffsetFetchHandler(
     private List<OffsetFetchResponseTopics> allOffsets(String group, Set<PartitionId> unstable) {
         Map<String, OffsetFetchResponseTopics> topics = new LinkedHashMap<>();
         var offsets = store.offsets();
-        var all =
-                new HashMap<>(
-                        (offsets.contains(group) ? offsets : offsets.withExpired()).all(group));
-        all.values().removeIf(offset -> !offset.wasCommitted());
-        all.forEach((partition, offset) ->
+        var all = (offsets.contains(group) ? offsets : offsets.withExpired()).all(group);
+        all.forEach((partition, offset) -> {
+            if (offset.wasCommitted()) {
                 topics.computeIfAbsent(
                                 partition.topic(),
                                 name ->
@@ -186,7 +184,9 @@ public record OffsetFetchHandler(
                                                 .setName(name)
                                                 .setTopicId(offset.topicId()))
                         .partitions()
-                        .add(committed(partition.partition(), offset.topicId(), offset, unstable)));
+                        .add(committed(partition.partition(), offset.topicId(), offset, unstable));
+            }
+        });
         return new ArrayList<>(topics.values());
     }
 
