@@ -15,6 +15,10 @@ import io.moldau.broker.replication.ReplicationSettings;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.PartitionId;
+import io.moldau.metadata.ProducerEpoch;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +28,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -251,6 +258,57 @@ class ReplicationServiceTest {
         assertThat(acksOneError).isEqualTo(Errors.NONE);
         assertThat(leader.values()).containsExactly("a", "c");
         assertThat(leader.highWatermark()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 5, LEADER_NOT_AVAILABLE", "true, 0, OUT_OF_ORDER_SEQUENCE_NUMBER"})
+    void noBatchOvertakesAFirstOneThatWasRejectedBelowMinIsr(
+            boolean isTransactional, int sequence, Errors expected) {
+        // given
+        cluster.setMinIsr(2);
+        var leader = cluster.start(1);
+        var follower = cluster.start(2);
+        cluster.createTopic(1, 2);
+        AppendResponses.of(leader.produce(true, "a"));
+        var producer = beginTransaction();
+        follower.close();
+        cluster.fence(2);
+        var first = batch(producer, sequence, isTransactional);
+        var second = batch(producer, sequence + 1, isTransactional);
+
+        // when
+        var rejected = errorOf(leader.produce(true, 10_000, first.duplicate()));
+        var overtaking = errorOf(leader.produce(false, 10_000, second.duplicate()));
+
+        // then
+        assertThat(rejected).isEqualTo(Errors.NOT_ENOUGH_REPLICAS);
+        assertThat(overtaking).isEqualTo(expected);
+        assertThat(errorOf(leader.produce(false, 10_000, first))).isEqualTo(Errors.NONE);
+        assertThat(errorOf(leader.produce(false, 10_000, second))).isEqualTo(Errors.NONE);
+    }
+
+    private ProducerEpoch beginTransaction() {
+        long nowMs = System.currentTimeMillis();
+        var assigned = cluster.apply(new MetadataCommand.InitProducerId("id", 60_000, null, nowMs));
+        var producer = ((Outcome.ProducerEpochAssigned) assigned).producer();
+        var partition =
+                new PartitionId(cluster.image().topic(ReplicationTestCluster.TOPIC).id(), 0);
+        cluster.apply(
+                new MetadataCommand.AddPartitionsToTxn(
+                        "id", producer, List.of(partition), List.of(), nowMs));
+        return producer;
+    }
+
+    private static ByteBuffer batch(ProducerEpoch producer, int sequence, boolean isTransactional) {
+        long id = producer.producerId();
+        var record = new SimpleRecord(System.currentTimeMillis(), new byte[1]);
+        var records =
+                isTransactional
+                        ? MemoryRecords.withTransactionalRecords(
+                                Compression.NONE, id, producer.epoch(), sequence, record)
+                        : MemoryRecords.withIdempotentRecords(
+                                Compression.NONE, id, producer.epoch(), sequence, record);
+        return records.buffer();
     }
 
     @Test
