@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /// The committed offsets, which are stored outside the image. The apply thread writes them, and any
@@ -68,6 +69,11 @@ public interface CommittedOffsets {
     /// Returns a view of every offset from which a group can continue.
     default CommittedOffsets withExpired() {
         return new CurrentAndExpiredOffsets(this);
+    }
+
+    /// Returns the offsets of a topic in the trash, by group and partition.
+    default Map<String, Map<Integer, Long>> inTrash(Uuid topicId) {
+        return Map.of();
     }
 
     /// Estimates the heap of the offsets, their history and those in the trash, in constant time.

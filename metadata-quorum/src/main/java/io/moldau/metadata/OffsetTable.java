@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -35,9 +36,9 @@ public final class OffsetTable implements CommittedOffsets {
     private final OffsetIndex current = new OffsetIndex();
     private final OffsetIndex expired = new OffsetIndex();
 
-    /// The offsets of the topics in the trash, in the order in which they are restored. Only the
-    /// apply thread uses the map, and its lists are immutable.
-    private final Map<Uuid, List<OffsetBlock>> trash = new HashMap<>();
+    /// The offsets of the topics in the trash, in the order in which they are restored. The lists
+    /// are immutable.
+    private final Map<Uuid, List<OffsetBlock>> trash = new ConcurrentHashMap<>();
 
     private final OffsetHistory history = new OffsetHistory();
     private final List<OffsetCapture> captures = new CopyOnWriteArrayList<>();
@@ -278,6 +279,20 @@ public final class OffsetTable implements CommittedOffsets {
                 Stream.concat(trash.getOrDefault(topicId, List.of()).stream(), blocks.stream())
                         .sorted(Comparator.comparing(OffsetBlock::group))
                         .toList());
+    }
+
+    @Override
+    public Map<String, Map<Integer, Long>> inTrash(Uuid topicId) {
+        var groups = new HashMap<String, Map<Integer, Long>>();
+        for (var block : trash.getOrDefault(topicId, List.of())) {
+            var offsets = groups.computeIfAbsent(block.group(), _ -> new HashMap<>());
+            block.read((id, rows) -> {
+                for (int i = 0; id.equals(topicId) && i < rows.count(); i++) {
+                    offsets.put(rows.partition(i), rows.offset(i));
+                }
+            });
+        }
+        return groups;
     }
 
     private @Nullable List<OffsetBlock> removeFromTrash(Uuid topicId) {

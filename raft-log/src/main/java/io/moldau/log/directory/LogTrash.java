@@ -8,6 +8,7 @@ import io.moldau.log.layout.OffsetCheckpoint;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.StrayStartFile;
 import io.moldau.log.layout.VerifiedFile;
+import io.moldau.log.segment.StoredTimestamps;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -80,6 +81,21 @@ public final class LogTrash {
     /// Returns a live view of the logs in the trash.
     public Set<Entry> entries() {
         return Collections.unmodifiableSet(entries);
+    }
+
+    /// Returns [StoredTimestamps#expiredEnd] of a topic's logs, by partition. Blocks.
+    ///
+    /// @throws UncheckedIOException if a log is unreadable, or leaves the trash meanwhile
+    public Map<Integer, Long> expiredEnds(Uuid topicId, long timeMs) {
+        var ends = new HashMap<Integer, Long>();
+        for (var entry : entries) {
+            if (entry.topicId().equals(topicId) && disk.exists(directoryOf(entry))) {
+                ends.put(
+                        entry.partition(),
+                        StoredTimestamps.expiredEnd(disk, directoryOf(entry), timeMs));
+            }
+        }
+        return ends;
     }
 
     private Path directoryOf(Entry entry) {

@@ -26,6 +26,13 @@ public record RetentionRule(String topic, long retentionMs, long retentionBytes)
         return retentionMs >= 0 && timestampMs <= atMs - retentionMs;
     }
 
+    /// Returns the lowest timestamp that `retention.ms` does not delete too soon.
+    ///
+    /// @param endMs the result of [#endMs]
+    public long keptSinceMs(long endMs) {
+        return retentionMs < 0 ? Long.MIN_VALUE : endMs + MARGIN_MS - retentionMs + 1;
+    }
+
     /// Returns the effect of `retention.ms`, if it deletes the oldest record too soon.
     ///
     /// @param endMs the result of [#endMs]

@@ -194,9 +194,16 @@ public final class BrokerNode implements AutoCloseable {
         var security = add(openSecurity(node, authentication, shared.metadata(), plan));
         var access = security.authorization();
         var telemetry = NetworkSubsystem.openTelemetry(node);
+        var trash = add(new TrashPeers(node.nodeId(), quorum, replicas.logManager()));
         add(
                 new CoreApiSubsystem(
-                        membership, storage, coordinators, authentication, telemetry, admin));
+                        membership,
+                        storage,
+                        trash,
+                        coordinators,
+                        authentication,
+                        telemetry,
+                        admin));
         add(new LinkSubsystem(node, replicas, shared.metadata()));
         var shareGroups =
                 add(ShareSubsystem.open(node, coordinators, shared, access.readableTopics()));

@@ -19,6 +19,7 @@ import java.util.List;
 record CoreApiSubsystem(
         ClusterMembership membership,
         StorageSubsystem storage,
+        TrashPeers trash,
         CoordinatorSubsystem coordinators,
         ClientSecurity authentication,
         ClientTelemetry telemetry,
@@ -28,7 +29,7 @@ record CoreApiSubsystem(
     public List<RequestHandler<?, ?>> handlers(
             HandlerDependencies shared, AuthorizationSetup access) {
         var replicas = storage.replicaManager();
-        var handlers = new ArrayList<>(TopicHandlers.create(shared));
+        var handlers = new ArrayList<>(TopicHandlers.create(shared, trash));
         handlers.addAll(
                 RecordHandlers.create(
                         shared,

@@ -63,7 +63,7 @@ class ExpiringUndeleteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, '', may delete", "48, '', deletes all", "48, ' --dry-run', deletes all"})
+    @CsvSource({"23, '', may delete", "48, '', deletes all", "48, ' --dry-run', deletes all"})
     void topicStaysInTheTrashWithoutAChoice(int hours, String option, String effect)
             throws Exception {
         trash("orders", ONE_DAY);
@@ -83,6 +83,21 @@ class ExpiringUndeleteTest {
     }
 
     @Test
+    void noChoiceIsNeededIfTheGroupHasReadAllRecords() throws Exception {
+        nodes.commands().run("topics create orders -c " + ONE_DAY);
+        try (var producer = nodes.clients().producer()) {
+            producer.send(new ProducerRecord<>("orders", "key", "value")).get();
+        }
+        nodes.clients().commit("billing", new TopicPartition("orders", 0), 1);
+        nodes.commands().run("topics delete orders");
+        nodes.advanceClock(Duration.ofDays(2));
+
+        await().untilAsserted(() -> nodes.commands().run("topics undelete orders"));
+
+        assertThat(nodes.node(1).image().topic("orders")).isNotNull();
+    }
+
+    @Test
     void recordsAreKeptOrDeletedAsChosen() throws Exception {
         trash("kept", ONE_DAY);
         trash("deleted", ONE_DAY);
@@ -97,13 +112,19 @@ class ExpiringUndeleteTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, " + ONE_DAY, "48, retention.ms=-1", "200, cleanup.policy=compact"})
+    @CsvSource({
+        "0, " + ONE_DAY,
+        "20, " + ONE_DAY,
+        "48, retention.ms=-1",
+        "200, cleanup.policy=compact"
+    })
     void noChoiceIsNeededIfNoRecordHasExpiredInTheTrash(int hours, String setting)
             throws Exception {
         trash("orders", setting);
         nodes.advanceClock(Duration.ofHours(hours));
 
-        nodes.commands().run("topics undelete orders");
+        // The log enters the trash after the deletion has been confirmed.
+        await().untilAsserted(() -> nodes.commands().run("topics undelete orders"));
 
         assertThat(startOffset("orders")).isZero();
     }

@@ -44,16 +44,19 @@ public final class CreateTopicsHandler
     private final MetadataAccess metadata;
     private final TopicCreator topicCreator;
     private final Supplier<BrokerConfig> settings;
+    private final TrashExpiryLookup trashExpiry;
     private final Clock clock;
 
     public CreateTopicsHandler(
             MetadataAccess metadata,
             TopicCreator topicCreator,
             Supplier<BrokerConfig> settings,
+            TrashExpiryLookup trashExpiry,
             Clock clock) {
         this.metadata = metadata;
         this.topicCreator = topicCreator;
         this.settings = settings;
+        this.trashExpiry = trashExpiry;
         this.clock = clock;
     }
 
@@ -130,8 +133,25 @@ public final class CreateTopicsHandler
 
     private CompletableFuture<CreatableTopicResult> undelete(
             CreatableTopic requested, CommandExecutor executor) {
-        return switch (UndeleteRequest.resolve(
-                requested, metadata.image(), settings.get(), clock.wallMs())) {
+        var resolved =
+                UndeleteRequest.resolve(
+                        requested, metadata.image(), settings.get(), clock.wallMs());
+        return undelete(requested, resolved, executor);
+    }
+
+    private CompletableFuture<CreatableTopicResult> undelete(
+            CreatableTopic requested, UndeleteRequest resolved, CommandExecutor executor) {
+        return switch (resolved) {
+            case UndeleteRequest.MayExpire(var trashed, var keptSinceMs, var rejection) ->
+                    trashExpiry
+                            .mayDeleteUnread(trashed, keptSinceMs)
+                            .thenCompose(mayDelete ->
+                                    undelete(
+                                            requested,
+                                            mayDelete
+                                                    ? rejection
+                                                    : new UndeleteRequest.Found(trashed, false),
+                                            executor));
             case UndeleteRequest.Invalid(var error, var message) ->
                     CompletableFuture.completedFuture(topicError(requested.name(), error, message));
             case UndeleteRequest.Found(var trashed, var keepsExpired) ->

@@ -9,7 +9,8 @@ import java.util.List;
 public final class TopicHandlers {
     private TopicHandlers() {}
 
-    public static List<RequestHandler<?, ?>> create(HandlerDependencies node) {
+    public static List<RequestHandler<?, ?>> create(
+            HandlerDependencies node, TrashExpiryLookup trashExpiry) {
         var metadata = node.metadata();
         var topicCreator = new TopicCreator(metadata, node.settings(), node.policies());
         return List.of(
@@ -22,7 +23,8 @@ public final class TopicHandlers {
                         metadata,
                         node.addresses(),
                         node.config().getInt(AccessSettings.MAX_REQUEST_PARTITION_SIZE_LIMIT)),
-                new CreateTopicsHandler(metadata, topicCreator, node.settings(), node.clock()),
+                new CreateTopicsHandler(
+                        metadata, topicCreator, node.settings(), trashExpiry, node.clock()),
                 new DeleteTopicsHandler(metadata, node.settings(), node.clock()),
                 new CreatePartitionsHandler(metadata),
                 new ElectLeadersHandler(metadata),

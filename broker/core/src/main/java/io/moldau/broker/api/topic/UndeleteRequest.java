@@ -27,6 +27,13 @@ sealed interface UndeleteRequest {
     /// @param topic with the configs that it gets
     record Found(TrashedTopic topic, boolean keepsExpired) implements UndeleteRequest {}
 
+    /// The topic is restored only if its replicas rule out the loss of unread records.
+    ///
+    /// @param keptSinceMs see [TrashExpiryLookup]
+    /// @param rejection the result if they do not
+    record MayExpire(TrashedTopic topic, long keptSinceMs, Invalid rejection)
+            implements UndeleteRequest {}
+
     record Invalid(Errors error, String message) implements UndeleteRequest {}
 
     static boolean isUndelete(CreatableTopic requested) {
@@ -62,8 +69,7 @@ sealed interface UndeleteRequest {
         };
     }
 
-    /// Only the replicas know the ages of the records, so the oldest is assumed to have been about
-    /// to expire at the deletion. The size of a log does not change in the trash.
+    /// The size of a log does not change in the trash.
     private static UndeleteRequest checkRetention(
             TrashedTopic topic, BrokerConfig settings, long nowMs) {
         long retentionMs = retentionMsOf(topic, settings);
@@ -72,16 +78,18 @@ sealed interface UndeleteRequest {
             return new Found(topic, false);
         }
         var rule = new RetentionRule(topic.name(), retentionMs, -1);
-        return new Invalid(
-                Errors.INVALID_CONFIG,
-                "Retention would delete restored records. %s was deleted %s ago, so its retention.ms of %s %s right after the restore. Add --expired keep to restore without this limit, or --expired delete to accept the deletion."
-                        .formatted(
-                                topic.name(),
-                                UnitFormat.duration(trashedMs),
-                                UnitFormat.duration(retentionMs),
-                                rule.hasExpiredAt(topic.deletedAtMs(), nowMs)
-                                        ? "deletes all records"
-                                        : "may delete the oldest records"));
+        var rejection =
+                new Invalid(
+                        Errors.INVALID_CONFIG,
+                        "Retention would delete restored records. %s was deleted %s ago, so its retention.ms of %s %s right after the restore. Add --expired keep to restore without this limit, or --expired delete to accept the deletion."
+                                .formatted(
+                                        topic.name(),
+                                        UnitFormat.duration(trashedMs),
+                                        UnitFormat.duration(retentionMs),
+                                        rule.hasExpiredAt(topic.deletedAtMs(), nowMs)
+                                                ? "deletes all records"
+                                                : "may delete the oldest records"));
+        return new MayExpire(topic, rule.keptSinceMs(nowMs), rejection);
     }
 
     private static UndeleteRequest choose(

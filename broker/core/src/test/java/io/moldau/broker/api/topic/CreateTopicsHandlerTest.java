@@ -343,7 +343,11 @@ class CreateTopicsHandlerTest {
     private static CreateTopicsHandler handler(HandlerFixture fixture, AdminPolicies policies) {
         var topicCreator = new TopicCreator(fixture.metadata, fixture::config, policies);
         return new CreateTopicsHandler(
-                fixture.metadata, topicCreator, fixture::config, Clock.system());
+                fixture.metadata,
+                topicCreator,
+                fixture::config,
+                (_, _) -> CompletableFuture.completedFuture(true),
+                Clock.system());
     }
 
     private static CreatableTopicResult create(HandlerFixture fixture, CreatableTopic topic) {
