@@ -35,6 +35,7 @@ public final class SimDisk implements Disk {
     private final Set<DiskFault> faults = EnumSet.noneOf(DiskFault.class);
     private BiPredicate<DiskOperation, Path> ignoredOperations = (_, _) -> false;
     private long freeBytes = CAPACITY_BYTES;
+    private boolean copiesOnWrite;
     private int syncsToFail;
     private String failingSyncSuffix = "";
     private int writesToLose;
@@ -143,6 +144,11 @@ public final class SimDisk implements Disk {
         freeBytes = bytes;
     }
 
+    /// Makes a full disk also reject the writes that only replace bytes.
+    public void copyOnWrite() {
+        copiesOnWrite = true;
+    }
+
     /// Restores the default free space.
     public void resetFreeBytes() {
         freeBytes = CAPACITY_BYTES;
@@ -220,6 +226,9 @@ public final class SimDisk implements Disk {
     /// @param growthBytes the growth of the file if all bytes are written
     int allocate(int wanted, long growthBytes) throws IOException {
         checkPower();
+        if (copiesOnWrite && freeBytes == 0) {
+            throw SystemError.NO_SPACE.exception();
+        }
         if (growthBytes <= freeBytes) {
             freeBytes -= Math.max(0, growthBytes);
             return wanted;
