@@ -8,6 +8,7 @@ import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.DataDirs;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.Clock;
+import io.moldau.env.Disk;
 import io.moldau.log.AppendMode;
 import io.moldau.log.LogConfig;
 import io.moldau.log.directory.LogDirectory;
@@ -56,12 +57,18 @@ public final class TransactionFixture implements AutoCloseable {
 
     /// @param level the cluster's feature level
     public TransactionFixture(Path directory, int level) {
+        this(directory, level, Disk.system(), CACHED);
+    }
+
+    TransactionFixture(Path directory, int level, Disk disk, LogConfig config) {
         logs =
                 new LogManager(
-                        List.of(DataDirs.of(LogDirectory.open(directory, Clock.system(), 64))),
+                        List.of(
+                                DataDirs.of(
+                                        LogDirectory.open(directory, disk, Clock.system(), 64))),
                         AssignedReplicas.inMemory());
         replicaManager =
-                new ReplicaManager(NODE, shards, logs, Clock.system(), _ -> CACHED, (_, _) -> 1);
+                new ReplicaManager(NODE, shards, logs, Clock.system(), _ -> config, (_, _) -> 1);
         store.apply(new SetClusterId(CLUSTER));
         store.apply(new RaiseFeatureLevel(CLUSTER, level));
         replicaManager.start(store.image());

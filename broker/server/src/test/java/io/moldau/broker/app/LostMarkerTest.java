@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.FutureTask;
 import java.util.function.IntFunction;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -81,6 +82,44 @@ class LostMarkerTest {
         eachTransactionKeepsItsOutcome(3);
     }
 
+    /// Here the node keeps running, and has searched the log for lost markers before it fails.
+    @Test
+    void aLogThatIsReopenedWithoutAMarkerKeepsTheOutcome() throws Exception {
+        // given
+        nodes.startAll(1, settingsOf(1));
+        await().atMost(TIMEOUT).until(() -> nodes.areReady(1));
+        var committed = new Case(true, true, Next.NOTHING);
+        createTopic(committed, 1);
+        runUntilTheCut(committed);
+        await().atMost(TIMEOUT).until(() -> transactions().decided().isEmpty());
+        var name = new TopicPartition(committed.name(), CUT);
+        var partition = nodes.node(1).storage().replicaManager().partition(name);
+
+        // when
+        var failure =
+                new FutureTask<>(() -> {
+                    partition.replica().logHandle().fail(new IllegalStateException("injected"));
+                    keepFirstBatch(1, committed);
+                    return true;
+                });
+        partition.shard().execute(failure);
+        failure.get();
+        transact(producers.get(committed), committed, "second", false);
+
+        // then
+        awaitMarkers(List.of(name));
+        assertThat(nodes.clients().readCommitted().read(name))
+                .extracting(record -> record.value())
+                .containsExactly("first");
+    }
+
+    private void createTopic(Case each, int replicas) throws Exception {
+        nodes.clients()
+                .createTopic(
+                        new NewTopic(each.name(), 2, (short) replicas)
+                                .configs(Map.of("write.caching", "true")));
+    }
+
     private void eachTransactionKeepsItsOutcome(int count) throws Exception {
         // given
         var settings = settingsOf(count);
@@ -88,10 +127,7 @@ class LostMarkerTest {
         await().atMost(TIMEOUT).until(() -> nodes.areReady(count));
         var cases = cases();
         for (var each : cases) {
-            nodes.clients()
-                    .createTopic(
-                            new NewTopic(each.name(), 2, (short) count)
-                                    .configs(Map.of("write.caching", "true")));
+            createTopic(each, count);
             runUntilTheCut(each);
         }
         await().atMost(TIMEOUT).until(() -> transactions().decided().isEmpty());
@@ -237,12 +273,16 @@ class LostMarkerTest {
             }
         }
         for (var each : cases) {
-            var segment = logs.resolve(each.name() + "-" + CUT + "/00000000000000000000.log");
-            var records =
-                    MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment)));
-            try (var channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-                channel.truncate(records.batches().iterator().next().sizeInBytes());
-            }
+            keepFirstBatch(id, each);
+        }
+    }
+
+    private void keepFirstBatch(int id, Case each) throws IOException {
+        var segment =
+                root.resolve("logs" + id, each.name() + "-" + CUT, "00000000000000000000.log");
+        var records = MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment)));
+        try (var channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            channel.truncate(records.batches().iterator().next().sizeInBytes());
         }
     }
 
