@@ -37,7 +37,7 @@ record GroupConfigLimits(BrokerConfig broker) {
     }
 
     /// The bounds of a setting such as `streams.num.standby.replicas` omit the word `num`.
-    private static Optional<String> boundName(String bound, String name) {
+    static Optional<String> boundName(String bound, String name) {
         var boundName = "group." + name.replaceFirst("\\.(num\\.)?", "." + bound + ".");
         return SettingTable.broker(boundName).map(_ -> boundName);
     }

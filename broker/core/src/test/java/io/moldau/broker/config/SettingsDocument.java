@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
@@ -84,10 +83,6 @@ final class SettingsDocument {
             - Unless they are set, `default.replication.factor` and `min.insync.replicas`
               [follow the cluster's size](../concepts/replication.md#replication-defaults). The tables show their values for one node.
             """;
-
-    private static final Pattern BOUND =
-            Pattern.compile(
-                    "The \\w+est (\\S+) that a (?:consumer )?group may set as an override\\.");
 
     private SettingsDocument() {}
 
@@ -187,10 +182,17 @@ final class SettingsDocument {
 
     /// Returns the group setting whose overrides this broker setting bounds.
     private static Optional<String> boundOf(Setting setting) {
-        var bound = BOUND.matcher(setting.documentation());
-        return bound.matches() && updateMode(setting).equals("read-only")
-                ? Optional.of(bound.group(1))
-                : Optional.empty();
+        return SettingTable.broker().stream()
+                .map(Setting::name)
+                .filter(name -> name.startsWith("group."))
+                .map(name -> name.substring("group.".length()))
+                .filter(name -> isBound(setting, "min", name) || isBound(setting, "max", name))
+                .findFirst()
+                .filter(_ -> updateMode(setting).equals("read-only"));
+    }
+
+    private static boolean isBound(Setting setting, String bound, String groupSetting) {
+        return GroupConfigLimits.boundName(bound, groupSetting).equals(Optional.of(setting.name()));
     }
 
     private static void bounds(StringBuilder text) {
@@ -210,7 +212,7 @@ final class SettingsDocument {
                     .ifPresent(name -> {
                         var row =
                                 cells.computeIfAbsent(name, _ -> new String[] {code(name), "", ""});
-                        row[setting.name().matches("group\\.\\w+\\.min\\..*") ? 1 : 2] =
+                        row[isBound(setting, "min", name) ? 1 : 2] =
                                 String.join(
                                         ", ",
                                         code(setting.name()),
