@@ -19,6 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.JaasContext;
 
 /// A Python client in a subprocess, controlled by the line protocol that `remote_client.py`
 /// describes. Not thread-safe, except for [#kill()].
@@ -53,18 +56,28 @@ final class PythonClientProcess implements AutoCloseable {
                 .findFirst();
     }
 
+    /// Returns the Java client's settings and the options of its login module, one per line.
+    static String securityOf(Map<String, String> settings) {
+        var all = new HashMap<String, Object>(settings);
+        var jaas = settings.get(SaslConfigs.SASL_JAAS_CONFIG);
+        if (jaas != null) {
+            var login =
+                    JaasContext.loadClientContext(
+                            Map.of(SaslConfigs.SASL_JAAS_CONFIG, new Password(jaas)));
+            all.putAll(login.configurationEntries().getFirst().getOptions());
+        }
+        return all.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .collect(Collectors.joining("\n"));
+    }
+
     private static Optional<PythonClientProcess> start(
             String python, Path script, String library, WorkloadConfig config, String name) {
         var command =
                 new ProcessBuilder(python, script.toString(), library, config.bootstrap(), name)
                         .redirectError(ProcessBuilder.Redirect.DISCARD);
         // Other users can read the arguments of a process, but not its environment.
-        command.environment()
-                .put(
-                        "CLIENT_SECURITY",
-                        config.security().entrySet().stream()
-                                .map(setting -> setting.getKey() + "=" + setting.getValue())
-                                .collect(Collectors.joining("\n")));
+        command.environment().put("CLIENT_SECURITY", securityOf(config.security()));
         PythonClientProcess client;
         try {
             client = new PythonClientProcess(command.start());

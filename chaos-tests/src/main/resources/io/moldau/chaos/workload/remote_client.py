@@ -16,12 +16,12 @@ With librdkafka, init makes the producer transactional, with the client's name a
 In a send response, - means that the outcome is unknown and ! that the record definitely failed.
 Any other error gives the response "failed REASON". The parent process writes the history.
 
-CLIENT_SECURITY in the environment has the Java client's settings for SASL_SSL with SCRAM, as lines of KEY=VALUE. It is empty for plaintext.
+CLIENT_SECURITY in the environment has the Java client's settings for SASL_SSL with SCRAM, and the username and password,
+as lines of KEY=VALUE. It is empty for plaintext.
 """
 from __future__ import annotations
 
 import os
-import re
 import sys
 
 RECORD_BYTES = 100
@@ -42,9 +42,8 @@ def security_settings(certificate_key: str, user_key: str, password_key: str) ->
     java = dict(line.split("=", 1) for line in os.environ["CLIENT_SECURITY"].splitlines())
     if not java:
         return {}
-    login = dict(re.findall(r'(\w+)="([^"]*)"', java["sasl.jaas.config"]))
     return {"security.protocol": java["security.protocol"], "sasl.mechanism": java["sasl.mechanism"],
-            certificate_key: java["ssl.truststore.location"], user_key: login["username"], password_key: login["password"]}
+            certificate_key: java["ssl.truststore.location"], user_key: java["username"], password_key: java["password"]}
 
 
 class Librdkafka:
