@@ -9,7 +9,9 @@ import io.moldau.broker.objectstore.StoreConfig;
 import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.objectstore.StoreStats;
 import io.moldau.chaos.fuzz.ParserFuzzTarget.Sample;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,22 @@ final class StoreResponseFuzzTarget implements FuzzTarget {
         void run() throws IOException;
     }
 
+    /// The JDK's XML parser prints each invalid encoding, and the SDK offers no way to prevent
+    /// that.
+    private static final class WithoutXmlErrors extends FilterOutputStream {
+        WithoutXmlErrors(PrintStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (!new String(bytes, offset, length, ISO_8859_1).startsWith("[Fatal Error] ")) {
+                out.write(bytes, offset, length);
+            }
+        }
+    }
+
+    private final PrintStream standardError = System.err;
     private final ReplayServer server;
     private final ObjectStore store;
     private final ParserFuzzTarget parsers;
@@ -54,6 +72,9 @@ final class StoreResponseFuzzTarget implements FuzzTarget {
                         "0");
         store = ObjectStores.open(StoreConfig.of(settings, Map.of()), new StoreStats());
         parsers = new ParserFuzzTarget(samples());
+        System.setErr(
+                new PrintStream(
+                        new WithoutXmlErrors(standardError), true, standardError.charset()));
     }
 
     private List<Sample> samples() {
@@ -168,6 +189,7 @@ final class StoreResponseFuzzTarget implements FuzzTarget {
 
     @Override
     public void close() {
+        System.setErr(standardError);
         store.close();
         server.close();
     }
