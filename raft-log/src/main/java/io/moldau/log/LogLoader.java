@@ -227,8 +227,8 @@ public final class LogLoader {
         if (segments.last().discardChecksumsOfLostBatches()) { // Appends will replace them.
             context.disk().syncDirectory(directory);
         }
+        long recoveredEnd = end;
         if (epochs.isCorrupt()) {
-            long recoveredEnd = end;
             epochs.setLogEndSupplier(() -> recoveredEnd);
             epochs.rebuild(segments);
         }
@@ -242,7 +242,11 @@ public final class LogLoader {
                             segments,
                             firstTxnIndexToRebuild,
                             trusted,
+                            end,
                             producers,
+                            () ->
+                                    new SalvageReader(
+                                            segments, () -> recoveredEnd, epochs, mayHaveGaps),
                             context.clock().wallMs());
         }
         // A flush would not sync the directory.

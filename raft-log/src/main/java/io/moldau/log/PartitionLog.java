@@ -83,6 +83,7 @@ public final class PartitionLog {
         this.truncation = new LogTruncation(context, loaded, bounds, flushes, positions, cleaning);
         this.maintenance = new LogMaintenance(context, bounds, loaded, appender, cleaning);
         this.transactions = new LogTransactions(segments, reader, producers, bounds, context);
+        producers.setSalvageReaders(this::salvageReader);
         reconfigure(config);
     }
 
@@ -256,8 +257,8 @@ public final class PartitionLog {
         context.offsetChanges().onChanged();
     }
 
-    /// Sets whether this replica is the only copy of its records. If so, the log continues without
-    /// the producer state of corrupt records. Otherwise loading that state fails, so that another
+    /// Sets whether this replica is the only copy of its records. If so, the log rebuilds its
+    /// producer state from the intact records. Otherwise loading that state fails, so that another
     /// replica becomes the leader.
     public void setOnlyCopy(boolean onlyCopy) {
         producers.setOnlyCopy(onlyCopy);
@@ -517,7 +518,7 @@ public final class PartitionLog {
     /// Returns a reader for replicating this log when it is corrupt and no other replica has the
     /// records.
     public SalvageReader salvageReader() {
-        return new SalvageReader(segments, bounds, epochs, cleaning.mayHaveGaps());
+        return new SalvageReader(segments, bounds::endOffset, epochs, cleaning.mayHaveGaps());
     }
 
     /// Thread-safe.

@@ -176,6 +176,26 @@ final class ProducerStates {
         }
     }
 
+    /// Forgets all sequence numbers, because unreadable batches may have continued them. Open
+    /// transactions stay open.
+    void forgetSequences() {
+        entries.rewrite(entry -> {
+            var _ = entry.dropBelow(Long.MAX_VALUE);
+            entry.acceptsAnySequence = true;
+            return entry.currentTxnFirstOffset >= 0;
+        });
+    }
+
+    /// Forgets a producer's open transaction if it has an epoch below `epoch`. Its marker, which
+    /// cannot be read, precedes `offset`.
+    void forgetTransactionBefore(long producerId, short epoch, long offset) {
+        var entry = entries.get(producerId);
+        if (entry != null && entry.currentTxnFirstOffset >= 0 && entry.epoch < epoch) {
+            var _ = entries.remove(producerId);
+            transactions.end(entry.currentTxnFirstOffset, offset - 1);
+        }
+    }
+
     /// Returns true if the producer has a transaction open.
     boolean isInTransaction(long producerId) {
         return openEpoch(producerId) >= 0;

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ final class ProducerStore {
 
     private @Nullable ProducerStates states;
     private Runnable loadListener = () -> {};
+    private @Nullable Supplier<SalvageReader> salvageReaders;
     private boolean onlyCopy;
     private boolean recoveredOpenTransaction;
     private int foreignEpochEnd;
@@ -117,6 +120,11 @@ final class ProducerStore {
         foreignEpochEnd = previous.foreignEpochEnd;
     }
 
+    /// Must be called before the state is loaded.
+    void setSalvageReaders(Supplier<SalvageReader> readers) {
+        salvageReaders = readers;
+    }
+
     /// See [PartitionLog#setOnlyCopy].
     void setOnlyCopy(boolean isOnlyCopy) {
         onlyCopy = isOnlyCopy;
@@ -169,9 +177,13 @@ final class ProducerStore {
                 LOGGER.atWarn()
                         .addKeyValue("directory", directory)
                         .setCause(e)
-                        .log("records are corrupt; continuing without producer state");
-                // Unknown producers are safer than stale state.
-                setStates(new ProducerStates(foreignEpochEnd));
+                        .log(
+                                "records are corrupt; rebuilding the producer state from the intact ones");
+                var salvaged = new ProducerStates(foreignEpochEnd);
+                long from = restore(salvaged, segments, logEndOffset, nowMs);
+                var reader = Objects.requireNonNull(salvageReaders).get();
+                ProducerSalvage.replay(reader, from, logEndOffset, salvaged, nowMs, _ -> {});
+                setStates(salvaged);
             }
         }
         return states;

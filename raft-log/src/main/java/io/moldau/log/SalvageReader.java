@@ -4,6 +4,7 @@ import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.BatchScanner;
 import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a corrupt log whose records no other replica has. Returns the valid batches, and replaces
@@ -16,7 +17,7 @@ public final class SalvageReader {
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private final LogSegments segments;
-    private final LogBounds bounds;
+    private final LongSupplier logEndOffset;
     private final EpochCache epochs;
     private final boolean mayHaveGaps;
     private final ByteBuffer scanBuffer = ByteBuffer.allocate(BUFFER_BYTES);
@@ -28,9 +29,13 @@ public final class SalvageReader {
     private long corruptFrom = -1;
     private @Nullable Chunk corruptChunk; // The cached chunk for the last corrupt range.
 
-    SalvageReader(LogSegments segments, LogBounds bounds, EpochCache epochs, boolean mayHaveGaps) {
+    SalvageReader(
+            LogSegments segments,
+            LongSupplier logEndOffset,
+            EpochCache epochs,
+            boolean mayHaveGaps) {
         this.segments = segments;
-        this.bounds = bounds;
+        this.logEndOffset = logEndOffset;
         this.epochs = epochs.rebuildIfCorrupt(segments);
         this.mayHaveGaps = mayHaveGaps;
     }
@@ -75,7 +80,7 @@ public final class SalvageReader {
             position = 0;
             next = target.baseOffset();
         }
-        end = segments.endOffset(index, bounds.endOffset());
+        end = segments.endOffset(index, logEndOffset.getAsLong());
     }
 
     /// Collects valid batches up to `maxBytes`. Returns null if the batch for `offset` is not
