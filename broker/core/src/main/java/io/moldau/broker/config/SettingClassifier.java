@@ -27,12 +27,15 @@ final class SettingClassifier {
                             + "|connections\\.max\\.reauth\\.ms");
 
     /// The settings that keep records or offsets, by their names for a broker and for a topic.
-    /// Without one, its default may delete them.
+    /// Without one, its default may delete them. Without its directories or its peers, a node
+    /// starts a new, empty cluster.
     private static final Pattern KEEPS_DATA =
             Pattern.compile(
                     "(log\\.)?(retention\\.(ms|minutes|hours)|cleanup\\.policy)"
                             + "|(log\\.cleaner\\.)?(delete\\.retention|min\\.compaction\\.lag)\\.ms"
-                            + "|(offsets|backup|topic\\.trash)\\.retention\\..*|min\\.insync\\.replicas");
+                            + "|(offsets|backup|topic\\.trash)\\.retention\\..*|min\\.insync\\.replicas"
+                            + "|(metadata\\.)?log\\.dirs?|cluster\\.join"
+                            + "|controller\\.quorum\\.(voters|bootstrap\\.servers)");
 
     private static final String UNPROTECTED = "leave the node unprotected";
     private static final String LOSES_DATA = "lose data";
