@@ -56,6 +56,13 @@ final class RedriveCommand extends AdminCommand {
                     "what to do with the last records of an interrupted run if it is no longer known whether they were sent")
     private RedriveRun.Unconfirmed unconfirmed;
 
+    @Option(
+            names = "--unverified",
+            paramLabel = "send|skip",
+            description =
+                    "what to do with dead letters that have no topic id and no copy, as from Kafka; if their topic was recreated, send sends other records")
+    private RedriveRun.Unverified onUnverified;
+
     /// The counts of one source partition.
     private static final class Counts {
         long records;
@@ -77,7 +84,12 @@ final class RedriveCommand extends AdminCommand {
                     RedriveRun.start(
                             cluster,
                             new RedriveRun.Options(
-                                    group, deadLetterTopic, all, execute, unconfirmed));
+                                    group,
+                                    deadLetterTopic,
+                                    all,
+                                    execute,
+                                    unconfirmed,
+                                    onUnverified));
             printOmission(
                     OfflinePartitions.ofKnown(admin, run.offline()),
                     "Dead letters there are left for a later run.");
@@ -144,7 +156,10 @@ final class RedriveCommand extends AdminCommand {
         }
         if (counts.values().stream().anyMatch(each -> each.unavailable > 0)) {
             printNotice(
-                    "Unavailable records are skipped: the group has no offsets for their topic, or their partition no longer has them and their dead letters have no copy.");
+                    "Unavailable records are skipped: the group has no offsets for their topic, or their partition no longer has them and their dead letters have no copy."
+                            + (onUnverified == RedriveRun.Unverified.SKIP
+                                    ? " They include those of --unverified skip."
+                                    : ""));
         }
         if (unverified > 0) {
             printNotice(

@@ -40,4 +40,7 @@ public record ApiError(String code, String message) {
 
     /// Status 409: it is no longer known which records an interrupted redrive has sent.
     public static final String REDRIVE_UNCONFIRMED = "REDRIVE_UNCONFIRMED";
+
+    /// Status 409: a dead letter has neither a copy of its record nor a topic id.
+    public static final String REDRIVE_UNVERIFIED = "REDRIVE_UNVERIFIED";
 }

@@ -1,7 +1,10 @@
 package io.moldau.broker.admin.redrive;
 
+import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.admin.operation.ManagedCluster;
+import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.deadletter.DeadLetter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -13,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -34,17 +38,26 @@ public final class RedriveRun {
         SKIP
     }
 
+    /// What to do with a dead letter that does not [identify][DeadLetter#identifiesRecord()] its
+    /// record.
+    public enum Unverified {
+        SEND,
+        SKIP
+    }
+
     /// @param topic the dead-letter topic
     /// @param includesHandled whether to start before the dead letters that earlier runs have
     ///   handled
     /// @param execute false to count the records without any change
     /// @param unconfirmed null to fail at such records
+    /// @param unverified null to fail at such dead letters, or to count them without `execute`
     public record Options(
             String group,
             String topic,
             boolean includesHandled,
             boolean execute,
-            @Nullable Unconfirmed unconfirmed) {}
+            @Nullable Unconfirmed unconfirmed,
+            @Nullable Unverified unverified) {}
 
     /// The counts are by the partition of the record.
     ///
@@ -212,7 +225,7 @@ public final class RedriveRun {
                     return letter.copy().offset();
                 }
                 if (seen.add(letter)) {
-                    batch.add(letter, origins.resolve(letter).record());
+                    batch.add(letter, recordToSend(letter, origins));
                 }
                 if (System.nanoTime() - startNanos > READ_NANOS_MAX) {
                     return letter.copy().offset() + 1;
@@ -221,6 +234,29 @@ public final class RedriveRun {
             offset = range.nextOffset();
         } while (offset < span.to() && System.nanoTime() - startNanos <= READ_NANOS_MAX);
         return offset;
+    }
+
+    /// Returns null if the dead letter is skipped.
+    private @Nullable ProducerRecord<byte[], byte[]> recordToSend(
+            DeadLetter letter, DeadLetterOrigins origins) {
+        var record = origins.resolve(letter).record();
+        if (record == null || letter.identifiesRecord()) {
+            return record;
+        }
+        if (options.unverified() == null && options.execute()) {
+            throw new ApiException(
+                    409,
+                    ApiError.REDRIVE_UNVERIFIED,
+                    ("The dead letter at offset %s of %s-%s has no topic id and no copy of its record, so another record would be sent if %s was recreated since."
+                                    + " Run 'moldau groups redrive %s --execute' with --unverified send if the topics of such dead letters were not recreated, or with --unverified skip.")
+                            .formatted(
+                                    letter.copy().offset(),
+                                    letter.copy().topic(),
+                                    letter.copy().partition(),
+                                    record.topic(),
+                                    options.group()));
+        }
+        return options.unverified() == Unverified.SKIP ? null : record;
     }
 
     /// Adds the dead letters of the attempt to the batch, and returns the offset after them.

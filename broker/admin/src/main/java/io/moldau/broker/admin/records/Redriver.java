@@ -69,7 +69,7 @@ public final class Redriver {
     private RedriveStep step(ApiCall call, String group, String topic, @Nullable String cursor) {
         call.cluster().catchUp();
         var cluster = new CallerCluster(call, clock);
-        var options = new RedriveRun.Options(group, topic, false, true, null);
+        var options = new RedriveRun.Options(group, topic, false, true, null, null);
         var run = cursor == null ? RedriveRun.start(cluster, options) : take(cursor);
         if (run == null || !run.options().equals(options)) {
             throw ApiException.of(

@@ -366,22 +366,41 @@ class RedriveTest {
         assertThat(values("twice", 0, 1)).containsExactly("a");
     }
 
-    @Test
-    void warnsOfADeadLetterWithoutATopicId() throws Exception {
-        create("old", false, Map.of());
-        produce("old", 0, List.of("a", "b"));
-        rejectAll("old", 2);
+    /// Leaves the dead letter of "b", and after it that of "a" as Kafka would have written it.
+    private void rejectWithoutATopicId(String name) throws Exception {
+        create(name, false, Map.of());
+        produce(name, 0, List.of("a", "b"));
+        rejectAll(name, 2);
+        var topic = "dlq." + name;
         var headers =
-                new RecordHeaders(read("dlq.old", 0, 0).getFirst().headers().toArray())
+                new RecordHeaders(read(topic, 0, 0).getFirst().headers().toArray())
                         .remove(DeadLetterHeaders.TOPIC_ID);
-        deleteBefore("dlq.old", 0, 1);
+        deleteBefore(topic, 0, 1);
         try (var producer = producer()) {
-            producer.send(new ProducerRecord<>("dlq.old", 0, (String) null, null, headers)).get();
+            producer.send(new ProducerRecord<>(topic, 0, (String) null, null, headers)).get();
         }
+    }
+
+    @Test
+    void stopsAtADeadLetterThatDoesNotIdentifyItsRecord() throws Exception {
+        rejectWithoutATopicId("old");
 
         var result = redrive("old");
 
-        assertThat(result.text()).contains("the topic id is missing in 1 dead letter ");
+        assertThat(values("old", 0, 2)).isEmpty();
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.text()).contains("offset 2 of dlq.old-0", "--unverified send");
+        redrive("old --unverified send").assertSuccess();
+        assertThat(values("old", 0, 2)).containsExactly("b", "a");
+    }
+
+    @Test
+    void skipsOnlyTheDeadLettersThatDoNotIdentifyTheirRecords() throws Exception {
+        rejectWithoutATopicId("older");
+
+        redrive("older --unverified skip").assertSuccess();
+
+        assertThat(values("older", 0, 2)).containsExactly("b");
     }
 
     @Test
