@@ -286,6 +286,7 @@ final class SettingsDocument {
                 - such a setting with a listener prefix, if it cannot apply to one listener;
                 - a misspelled setting that keeps records, such as `log.retention.hour`, `log.retention.days` or
                   `min.insync.replica`, or the name that it has for a topic, such as `retention.ms` or `cleanup.policy`;
+                - a misspelled `log.dirs`, `metadata.log.dir`, `cluster.join` or list of controllers;
                 - a reference to a config provider that is not declared;
                 - `host.name` without `listeners`.
                 """);
