@@ -313,7 +313,7 @@ public sealed interface MetadataCommand {
     /// Turns committed offsets of one group into [expired ones][CommittedOffsets#expired()].
     ///
     /// @param removesGroup true to expire all of its offsets, and to remove the rest of the group
-    ///   as [DeleteGroup] does
+    ///   as [DeleteGroup] does, except for its offsets in open transactions
     /// @param coordinatorEpoch see [CommitOffsets]
     record ExpireOffsets(
             String group, List<TopicPartitions> topics, boolean removesGroup, int coordinatorEpoch)

@@ -70,20 +70,22 @@ public final class GroupDecisions {
     /// Accepts a group that is not in the image, because it may have committed offsets without ever
     /// having had members.
     public static Decision delete(DeleteGroup command, ClusterImage image) {
-        var after = PendingOffsets.afterGroupDeletion(command.group(), image);
-        return done(
-                image.hasGroup(command.group()) || !image.rebalances().of(command.group()).isEmpty()
-                        ? new ImageEdit(after)
-                                .removeGroup(command.group())
-                                .rebalances(log -> log.with(command.group(), List.of()))
-                                .build()
-                        : after);
+        return remove(command.group(), PendingOffsets.afterGroupDeletion(command.group(), image));
     }
 
+    /// Keeps the offsets of open transactions, which their commit renews.
     public static Decision expire(ExpireOffsets command, ClusterImage image) {
-        return command.removesGroup()
-                ? delete(new DeleteGroup(command.group(), command.coordinatorEpoch()), image)
-                : done(image);
+        return command.removesGroup() ? remove(command.group(), image) : done(image);
+    }
+
+    private static Decision remove(String group, ClusterImage image) {
+        return done(
+                image.hasGroup(group) || !image.rebalances().of(group).isEmpty()
+                        ? new ImageEdit(image)
+                                .removeGroup(group)
+                                .rebalances(log -> log.with(group, List.of()))
+                                .build()
+                        : image);
     }
 
     public static Decision record(RecordRebalance command, ClusterImage image) {

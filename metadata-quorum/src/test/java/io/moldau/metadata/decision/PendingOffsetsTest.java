@@ -11,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import io.moldau.metadata.MetadataCommand.DeleteOffsets;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
+import io.moldau.metadata.MetadataCommand.ExpireOffsets;
 import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
@@ -144,6 +145,19 @@ class PendingOffsetsTest {
 
         // then
         assertThat(state.offsets().groups()).isEmpty();
+    }
+
+    @Test
+    void theExpiryOfAGroupKeepsItsPendingOffsets() {
+        // given
+        send("x", 10, 0, 1);
+        state.apply(new ExpireOffsets("g", List.of(), true, -1));
+
+        // when
+        end("x", true);
+
+        // then
+        assertThat(offsets()).containsExactly(10L, 10L);
     }
 
     @Test

@@ -322,7 +322,7 @@ public final class SimTransactionApis {
 
     private FetchedOffsets offsetsOf(String group) {
         var image = metadata.image();
-        var committedOffsets = metadata.offsets();
+        var committedOffsets = metadata.offsets().withExpired();
         var offsets =
                 IntStream.range(0, context.scenario().partitions())
                         .mapToObj(index -> committedOffsets.get(group, Scenario.TOPIC, index))

@@ -285,6 +285,7 @@ public final class SimMetadataQuorum {
                 || command instanceof ChangeConsumerGroup
                 || command instanceof ChangeStreamsGroup
                 || command instanceof MetadataCommand.ShareCommand
+                || command instanceof MetadataCommand.ExpireOffsets
                 || command instanceof DeleteOffsets
                 || command instanceof DeleteGroup;
     }
