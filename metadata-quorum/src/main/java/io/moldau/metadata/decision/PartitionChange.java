@@ -473,7 +473,10 @@ public final class PartitionChange {
         }
         // The other synced replicas succeed the winner if its disk fails before they have rejoined.
         comparison = isComplete ? ComparisonEdit.ofSynced(edit.synced()) : null;
-        elr = List.of(); // Its log becomes authoritative.
+        // So does the ELR, unless the election may give up records that its members have.
+        if (!possibleLoss.isRuledOut()) {
+            elr = List.of();
+        }
         return electAsOnlyIsrMember(owner.getAsInt());
     }
 

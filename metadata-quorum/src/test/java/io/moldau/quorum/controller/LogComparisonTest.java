@@ -221,6 +221,69 @@ class LogComparisonTest extends ControllerFixture {
         assertThat(leaderAfter(WAIT_MS + 300)).isEqualTo(2);
     }
 
+    /// Node 1 is in the ELR, and has the only complete log after node 2 has lost its own.
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void anAbsentEligibleReplicaSucceedsAWinnerThatLosesItsLog(boolean hasCrashed) {
+        electWithoutEligibleReplica();
+
+        image = after(withNewDisk(2), after(Images.fence(2, image), image));
+        sessions.remove(2);
+        if (hasCrashed) {
+            restartSynced(1);
+            report(1, 10, BEFORE_CUT);
+            report(3, 5, BEFORE_CUT);
+        } else {
+            sessions.put(1, open(1));
+            apply(Images.unfence(1, image));
+        }
+
+        assertThat(leaderAfter(WAIT_MS + 300)).isEqualTo(1);
+        assertThat(warns()).isFalse();
+    }
+
+    @Test
+    void anAbsentReplicaIsNoLongerEligibleOnceTheWinnerCanCommit() {
+        electWithoutEligibleReplica();
+
+        apply(
+                new MetadataCommand.AlterPartition(
+                        Images.id(99),
+                        0,
+                        partition().leaderEpoch(),
+                        partition().partitionEpoch(),
+                        List.of(
+                                new MetadataCommand.IsrMember(2, Images.epoch(2, image)),
+                                new MetadataCommand.IsrMember(3, Images.epoch(3, image)))));
+
+        assertThat(partition().isr()).containsExactly(2, 3);
+        assertThat(partition().hasCommittedRecordsOn(1)).isFalse();
+    }
+
+    private MetadataCommand.RegisterNode withNewDisk(int id) {
+        var node = Images.node(id, nowMs++, null, false);
+        return new MetadataCommand.RegisterNode(
+                id,
+                node.incarnation(),
+                Images.id(77),
+                node.endpoints(),
+                node.clusterAddress(),
+                null,
+                node.featureLevel(),
+                node.knownEpoch(),
+                false);
+    }
+
+    private void electWithoutEligibleReplica() {
+        create();
+        fence(3);
+        restartSynced(2, 3);
+        fence(1);
+        report(2, 10, new FormerLeadership(1, 1, List.of(1, 2)));
+        report(3, 5, BEFORE_CUT);
+        assertThat(leaderAfter(WAIT_MS + 300)).isEqualTo(2);
+    }
+
     /// Node 1 has survived, and may have committed records on its own.
     @Test
     void syncedReplicasAreNotElectedOnceTheLeaderHasConfirmedItsIsr() {
