@@ -111,6 +111,11 @@ enum NamedScenario {
     STREAMS_GROUP_WITH_MOVES_AND_LOST_DISKS(
             shape(3, 2, GROUPS, STREAMS_GROUPS, BALANCER).faults(200, DISK_LOSS),
             Mark.LOSS_OF_ONLY_LOG_IS_ACCEPTED),
+    RETENTION_WITH_DISABLED_TIERING(
+            shape(3, 1, TIERING)
+                    .faults(50, RETENTION, TIERING_DISABLED)
+                    .faults(200, PARTITION, LAG, STORE_OUTAGE),
+            Mark.DELETION_AT_COMMIT),
     ONLY_REPLICA_WITH_RESTARTS(shape(1, 1, TIERING).faults(200, KILL), Mark.COMMIT_AT_TAKEOVER),
     ONLY_REPLICA_WITH_FAILED_SYNCS(
             shape(1, 1).flushing().faults(100, DELETION).faults(400, FAILED_SYNC),

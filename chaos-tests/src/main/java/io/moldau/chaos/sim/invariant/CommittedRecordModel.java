@@ -172,6 +172,13 @@ final class CommittedRecordModel {
     /// Checks the replica's records below `offset`, and returns whether the committed end offset
     /// advanced.
     boolean commit(ReplicaView replica, long offset) {
+        // Retention can delete records in the step that commits them. Other replicas keep them.
+        for (long at = Math.max(committedEnd, replica.firstObservedOffset());
+                at < Math.min(offset, replica.logStartOffset());
+                at++) {
+            context.mark(Mark.DELETION_AT_COMMIT, true);
+            checkRecord(replica, (int) at);
+        }
         long from = Math.max(replica.logStartOffset(), checkedTo.getOrDefault(replica, 0L));
         for (long recordOffset = Math.min(from, offset); recordOffset < offset; recordOffset++) {
             if (recordOffset >= replica.logStartOffset()) {

@@ -163,6 +163,11 @@ public final class ReplicaView {
         return observed.highWatermark();
     }
 
+    /// Returns the first offset whose record is known. It may have been deleted since.
+    long firstObservedOffset() {
+        return contents.base();
+    }
+
     public long record(long offset) {
         return contents.record(offset);
     }

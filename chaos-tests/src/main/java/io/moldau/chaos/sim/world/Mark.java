@@ -54,6 +54,8 @@ public enum Mark {
     INHERITED_MARKER_IS_READ,
     /// The only member of an ISR commits records in the step in which it becomes the leader.
     COMMIT_AT_TAKEOVER,
+    /// A replica deletes records in the step in which it commits them.
+    DELETION_AT_COMMIT,
     /// The log of an only replica fails with records that await their flush.
     LOG_FAILS_BEFORE_FLUSH,
     /// An unclean election follows another, below a deletion that the new leader has not applied.
