@@ -236,7 +236,9 @@ public final class LogLoader {
         epochs.store();
         boolean snapshotsDeleted = producers.truncateTo(end);
         if (firstTxnIndexToRebuild < segments.count()) {
-            long trusted = Math.min(flushed, end);
+            // The stored recovery point can precede the first segment, whose snapshot is durable
+            // and is the only record of the transactions that began in deleted segments.
+            long trusted = Math.max(Math.min(flushed, end), segments.first().baseOffset());
             unreadable =
                     TransactionIndexes.rebuild(
                             segments,

@@ -290,6 +290,24 @@ class LogTransactionsTest {
     }
 
     @Test
+    void recoveryFromBelowTheFirstSegmentKeepsTheAbortOfAnEarlierTransaction() throws IOException {
+        // given a transaction that only the first segment's snapshot knows
+        send(ANNA, 0, 0, 2);
+        fixture.log.roll();
+        fixture.append(1, 3);
+        end(ANNA, 0, false);
+        fixture.log.advanceLogStart(2);
+        fixture.log.maintain(fixture.clock.wallMs(), fixture.log.logEndOffset());
+        assertThat(fixture.files(".log")).containsExactly("00000000000000000002.log");
+
+        // when no recovery point has been stored
+        fixture.reopenAfterKill();
+
+        // then
+        assertThat(abortedFrom(2)).containsExactly(new AbortedTransaction(ANNA, 0, 5, 6));
+    }
+
+    @Test
     void endsTransactionThatStartsBelowLogStart() {
         // given
         send(ANNA, 0, 0, 2);
