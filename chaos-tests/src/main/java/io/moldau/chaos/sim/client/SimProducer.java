@@ -138,24 +138,30 @@ public final class SimProducer {
     }
 
     private void sendResponse(SimNode node, Uuid topic, long record, int attemptId, long offset) {
+        // A deposed leader may be elected again before its response arrives.
+        boolean isFromCurrentLeader = offset == OUT_OF_ORDER && isCurrentLeader(node);
         cluster.transmit(() -> {
             if (acksAll && offset >= 0) {
                 onAcknowledged(topic, record, attemptId, offset);
             } else if (offset == OUT_OF_ORDER && attemptId == attempt) {
-                onOutOfOrder(node);
+                onOutOfOrder(node, isFromCurrentLeader);
             } else if (acksAll && attemptId == attempt) {
                 cluster.schedule(random.between(5, 40), () -> retry(attemptId));
             }
         });
     }
 
+    private boolean isCurrentLeader(SimNode node) {
+        return node.isAlive()
+                && node.replica(partition).activeLeaderEpoch()
+                        == cluster.partition(partition).leaderEpoch();
+    }
+
     /// Handles `OUT_OF_ORDER_SEQUENCE_NUMBER`. A deposed leader may lack the last batch. The
     /// current leader has lost either the batch or the producer's state, so the producer bumps its
     /// epoch, as Kafka's clients do.
-    private void onOutOfOrder(SimNode node) {
-        int activeLeaderEpoch =
-                node.isAlive() ? node.replica(partition).activeLeaderEpoch() : REJECTED;
-        if (activeLeaderEpoch == cluster.partition(partition).leaderEpoch()) {
+    private void onOutOfOrder(SimNode node, boolean isFromCurrentLeader) {
+        if (isFromCurrentLeader) {
             if (!cluster.scenario().mayRemoveRecords()) {
                 throw new InvariantViolation(
                         "node %s has lost the state of producer %s before sequence %s"
