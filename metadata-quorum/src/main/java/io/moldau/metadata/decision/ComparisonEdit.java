@@ -163,6 +163,11 @@ final class ComparisonEdit {
                 .toList();
     }
 
+    boolean hasReportedNoLoss(int nodeId) {
+        var report = reports.get(nodeId);
+        return report != null && report.log().lostUpTo() == 0;
+    }
+
     /// Returns true if the replica has reported a log with records that `earlier` has given up.
     boolean hasAbandonedLog(int nodeId, PossibleLoss earlier) {
         var report = reports.get(nodeId);

@@ -477,7 +477,21 @@ public final class PartitionChange {
         if (!possibleLoss.isRuledOut()) {
             elr = List.of();
         }
+        if (rules.supports(FeatureLevel.MISSING_LOGS)) {
+            addToElr(best.owners().stream().filter(edit::hasReportedNoLoss).toList());
+        }
         return electAsOnlyIsrMember(owner.getAsInt());
+    }
+
+    /// The replicas that have the elected log have all committed records until the winner can
+    /// commit. Those that are marked as synced are candidates already.
+    private void addToElr(List<Integer> owners) {
+        var members = new HashSet<>(owners);
+        if (comparison != null) {
+            members.removeAll(comparison.synced());
+        }
+        members.addAll(elr);
+        elr = replicas.stream().filter(members::contains).toList();
     }
 
     /// Returns true in the common case, in which the other replicas need not be compared.

@@ -116,6 +116,42 @@ class LogComparisonTest extends ControllerFixture {
                 .isEqualTo(new PossibleLoss(15, 20, partition().leaderEpoch(), 0, 1_000, false));
     }
 
+    /// Node 2 has the elected log too, and is slow to answer after the winner has lost it.
+    @Test
+    void aReplicaWithTheElectedLogSucceedsAWinnerThatLosesIt() {
+        create();
+        restart(1, 2, 3);
+        report(1, 10, BEFORE_CUT);
+        report(2, 10, BEFORE_CUT);
+        report(3, 5, BEFORE_CUT);
+        assertThat(partition().leader()).isEqualTo(1);
+        fence(2);
+
+        restart(1);
+        apply(
+                Images.report(
+                        1, "t", new LogRange(0, 0, 0, List.of()).withLostUpTo(10), null, image));
+        assertThat(leaderAfter(3 * WAIT_MS)).isEqualTo(NO_LEADER);
+        apply(Images.unfence(2, image));
+
+        assertThat(partition().leader()).isEqualTo(2);
+        assertThat(warns()).isTrue();
+    }
+
+    @Test
+    void aReplicaThatCannotReadTheElectedLogIsNotEligible() {
+        create();
+        restart(1, 2, 3);
+        var log = new LogRange(0, 0, 10, List.of(new LogRange.Epoch(0, 0)));
+        report(1, 10, BEFORE_CUT);
+        report(2, 10, BEFORE_CUT);
+
+        apply(Images.report(3, "t", log.withLostUpTo(4), BEFORE_CUT, image));
+
+        assertThat(partition().isr()).containsExactly(1);
+        assertThat(partition().elr()).containsExactly(2);
+    }
+
     private void reportMissing(int node) {
         apply(Images.report(node, "t", LogRange.MISSING, null, image));
     }
@@ -558,7 +594,9 @@ class LogComparisonTest extends ControllerFixture {
     void aSnapshotKeepsTheReportsAndTheLoss() throws IOException {
         create();
         restart(1, 2, 3);
-        image = Images.afterReports("t", image, 1, 2, 3);
+        report(1, 20, BEFORE_CUT);
+        report(2, 10, BEFORE_CUT);
+        report(3, 10, BEFORE_CUT);
         restartSynced(partition().leader());
         report(2, 10, BEFORE_CUT);
         assertThat(partition().comparison().reports()).hasSize(1);
