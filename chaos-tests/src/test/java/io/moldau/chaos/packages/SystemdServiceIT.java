@@ -197,7 +197,7 @@ class SystemdServiceIT {
     }
 
     @Test
-    void theUnitRunsWithoutThePackageAsADynamicUser() throws Exception {
+    void theUnitRunsWithoutThePackageAndClosesItsSettings() throws Exception {
         Files.copy(
                 AcceptanceSupport.checkout().resolve("deploy/systemd/moldau.service"),
                 machine.file("/etc/systemd/system/moldau.service"));
@@ -206,13 +206,17 @@ class SystemdServiceIT {
                 """
                 dpkg --extract /moldau.deb /opt/moldau
                 ln -s /opt/moldau/usr/lib/moldau/package/bin/moldau /usr/local/bin/
+                useradd --system --user-group --no-create-home --shell /usr/sbin/nologin moldau
+                install -D -m 644 /dev/null /etc/moldau/server.properties
                 systemctl daemon-reload
                 systemctl start moldau
                 echo tea | moldau produce orders
                 """);
 
         assertThat(property("StatusText")).isEqualTo("Serving");
-        assertThat(machine.file("/var/lib/private/moldau/orders-0")).isDirectory();
+        assertThat(machine.file("/var/lib/moldau/orders-0")).isDirectory();
+        assertThat(root.run("stat -c '%U:%G %a' /etc/moldau/server.properties"))
+                .isEqualTo("root:moldau 640");
     }
 
     private static String property(String name) throws Exception {

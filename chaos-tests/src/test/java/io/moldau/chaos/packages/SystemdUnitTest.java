@@ -33,9 +33,13 @@ class SystemdUnitTest {
     }
 
     private Result run(String directive) throws Exception {
+        return run(directive + "=", Files.getAttribute(etc, "unix:uid").equals(0));
+    }
+
+    private Result run(String linePrefix, boolean asNobody) throws Exception {
         var line =
                 Files.readAllLines(UNIT).stream()
-                        .filter(text -> text.startsWith(directive + "="))
+                        .filter(text -> text.startsWith(linePrefix))
                         .findFirst()
                         .orElseThrow();
         var script =
@@ -44,11 +48,13 @@ class SystemdUnitTest {
                         .replace("$$", "$")
                         .replace("/usr/local/bin/moldau", "echo");
         var command = new ArrayList<String>();
-        if (Files.getAttribute(etc, "unix:uid").equals(0)) {
+        if (asNobody) {
             command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
         }
         command.addAll(List.of("/bin/sh", "-c", script));
-        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("USER", System.getProperty("user.name"));
+        var process = builder.start();
         var output = process.inputReader().lines().toList();
         return new Result(process.waitFor(), output);
     }
@@ -71,6 +77,21 @@ class SystemdUnitTest {
         chmod(Files.writeString(directory.resolve("environment"), "SECRET=1\n"), "rw-r--r--");
 
         assertThat(run("ExecStartPre")).isEqualTo(new Result(0, List.of()));
+    }
+
+    @Test
+    void aStartClosesBothFilesToOtherUsers() throws Exception {
+        var settings = Files.createFile(directory.resolve("server.properties"));
+        var environment = Files.createFile(directory.resolve("environment"));
+        chmod(settings, "rw-r--r--");
+        chmod(environment, "rw-r--r--");
+
+        assertThat(run("ExecStartPre=-+", false)).isEqualTo(new Result(0, List.of()));
+
+        assertThat(Files.getPosixFilePermissions(settings))
+                .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
+        assertThat(Files.getPosixFilePermissions(environment))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
