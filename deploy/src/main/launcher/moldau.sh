@@ -388,6 +388,9 @@ export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
 export LANGUAGE=C
 # An AOT cache is shared by all commands, so it is created without the user's options.
 [ "$1" = --train ] && KAFKA_OPTS='' MOLDAU_JVM_OPTS='' KAFKA_HEAP_OPTS=''
+# Other users get no access to the files that any command, library or the JVM itself creates. A stricter umask stays.
+# An AOT cache has no data, and may be meant for all users.
+[ "$1" = --train ] || umask g-w,o-rwx
 set -f # Options are split at white space but must not be expanded as globs.
 # restore runs a node, like start.
 command=$1

@@ -136,8 +136,10 @@ final class FileStore implements ObjectStore {
         var temporary = directory.newTemporaryFile();
         try {
             write(call, temporary, content);
+            directory.share(temporary);
             call.progress();
             rename(temporary, file);
+            directory.closeToOthers(file);
         } finally {
             Files.deleteIfExists(temporary);
         }

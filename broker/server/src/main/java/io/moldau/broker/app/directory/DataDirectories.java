@@ -185,6 +185,7 @@ public final class DataDirectories implements AutoCloseable {
                                     .formatted(path, FileOwners.describeOther(path).orElse(""))));
             return DataDir.unusable(path, "it is not writable");
         }
+        DirectoryModes.restrict(path);
         try {
             var disk = pin(path);
             var logs = openLogs(path, disk);
@@ -257,6 +258,7 @@ public final class DataDirectories implements AutoCloseable {
         }
         try {
             DurableFiles.createDirectories(metadata);
+            DirectoryModes.restrict(metadata);
             var problem = probe(pin(metadata), metadata);
             if (problem.isPresent()) {
                 throw unsuitable(metadata, problem.get());
