@@ -46,6 +46,8 @@ class CertificateRotationIT {
 
     private Map<String, String> settings() {
         return Map.of(
+                "cluster.secret",
+                "0123456789abcdef0123456789abcdef",
                 "ssl.keystore.type",
                 "PEM",
                 "ssl.keystore.location",

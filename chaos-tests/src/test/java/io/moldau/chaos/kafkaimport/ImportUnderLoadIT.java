@@ -135,6 +135,8 @@ class ImportUnderLoadIT {
         moldau.add(
                 launch.withArguments("--config", node.settings().toString(), "--data", data)
                         .withOverrides(
-                                "admin.listen=none", "import.transaction.outcomes=" + outcomes));
+                                "admin.listen=none",
+                                "cluster.secret=0123456789abcdef",
+                                "import.transaction.outcomes=" + outcomes));
     }
 }

@@ -201,7 +201,10 @@ class KafkaImportIT {
                         AcceptanceSupport.executable(), node.home(), node.port(), Map.of());
         return moldau.add(
                 launch.withArguments(Arrays.copyOfRange(start, 1, start.length))
-                        .withOverrides("admin.listen=none", "log.scrub.interval.ms=1000"));
+                        .withOverrides(
+                                "admin.listen=none",
+                                "log.scrub.interval.ms=1000",
+                                "cluster.secret=0123456789abcdef"));
     }
 
     private void importAndReturn(Map<String, Object> expected, String shutdown) throws Exception {

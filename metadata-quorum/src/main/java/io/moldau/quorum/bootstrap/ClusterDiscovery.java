@@ -387,7 +387,7 @@ public final class ClusterDiscovery {
         var details =
                 unreachable.entrySet().stream()
                         .map(address -> "%s (%s)".formatted(address.getKey(), address.getValue()))
-                        .collect(Collectors.joining(", "));
+                        .collect(Collectors.joining(", ", "", remedy()));
         if (!rules.initialNodes().isEmpty()) {
             return "the nodes %s have not responded at any address in %s: %s"
                     .formatted(
@@ -402,6 +402,15 @@ public final class ClusterDiscovery {
                         rules.setting(),
                         unreachable.size() == 1 ? "has" : "have",
                         details);
+    }
+
+    private String remedy() {
+        if (unreachable.values().stream().anyMatch(reason -> reason.contains("cluster.secret"))) {
+            return "; give all nodes the same cluster.secret: a secured node that started alone admits no other until it is restarted with one";
+        }
+        return unreachable.containsValue("connection refused")
+                ? "; a node that started alone may listen only on loopback: restart it with an address of its machine in cluster.listen"
+                : "";
     }
 
     private static String text(List<HostPort> list) {

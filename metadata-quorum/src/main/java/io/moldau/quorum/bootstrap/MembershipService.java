@@ -52,6 +52,7 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     private volatile Function<Optional<HostPort>, DiscoveryResponse> discoveryResponder;
     private volatile @Nullable ClusterContext context;
+    private volatile @Nullable String newNodeRefusal;
     private volatile Consumer<ExpectedMember> expectedListener = _ -> {};
 
     /// The state that the service needs once the node's quorum replica is running.
@@ -82,6 +83,11 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     /// Adds a listener for the member that the sender of a discovery request expects here.
     public void onExpectedMember(Consumer<ExpectedMember> listener) {
         expectedListener = expectedListener.andThen(listener);
+    }
+
+    /// Rejects the nodes that are not members yet, whenever this node is the leader.
+    public void refuseNewNodes(String reason) {
+        newNodeRefusal = reason;
     }
 
     /// Starts accepting join requests.
@@ -226,6 +232,10 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         }
         cluster.beforeAdmission().run();
         var decision = NodeAdmission.decide(joiningNode, cluster.members(), reservations);
+        var refusal = newNodeRefusal;
+        if (refusal != null && !(decision instanceof NodeAdmission.Decision.AlreadyMember)) {
+            return now(rejected(refusal));
+        }
         if (request.getReady()
                 && decision instanceof NodeAdmission.Decision.AlreadyMember(var member)) {
             cluster.members()

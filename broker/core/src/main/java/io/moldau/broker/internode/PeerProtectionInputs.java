@@ -13,6 +13,7 @@ import java.util.Set;
 /// The inputs that determine how the inter-node port is protected.
 ///
 /// @param listener the Kafka listener whose credentials apply, unless all are plaintext
+/// @param hasPeers whether the quorum directory records another member
 /// @param loopback whether the port is bound to a loopback address
 /// @param needsPeers whether the node cannot operate without other nodes
 /// @param controllersMayBeOpen whether this is a broker-only node with a plaintext controller
@@ -22,6 +23,8 @@ public record PeerProtectionInputs(
         Mode mode,
         Optional<NodeListener> listener,
         boolean authenticatesClients,
+        boolean hasAuthorizer,
+        boolean hasPeers,
         boolean loopback,
         boolean needsPeers,
         boolean controllersMayBeOpen,
@@ -36,15 +39,22 @@ public record PeerProtectionInputs(
     }
 
     public static PeerProtectionInputs of(
-            BrokerConfig config, PeerProtectionHistory history, boolean loopback) {
+            BrokerConfig config, PeerProtectionHistory stored, boolean hasPeers, boolean loopback) {
         var cluster = config.cluster();
         var listener = NodeListener.protecting(config);
         var roles = NodeRole.parse(config.originals().getOrDefault(NodeRole.SETTING, ""));
+        // No other node can depend on the open port of the only member.
+        var history =
+                stored == PeerProtectionHistory.OPEN && !hasPeers && !namesPeers(cluster, roles)
+                        ? PeerProtectionHistory.ALONE
+                        : stored;
         return new PeerProtectionInputs(
                 cluster,
                 Mode.valueOf(config.getString(ClusterSettings.PROTECTION).toUpperCase(Locale.ROOT)),
                 listener,
                 NodeListener.anyAuthenticates(config),
+                config.hasAuthorizer(),
+                hasPeers,
                 loopback,
                 needsPeers(cluster, roles, history),
                 roles.equals(Set.of("broker"))
@@ -55,15 +65,17 @@ public record PeerProtectionInputs(
 
     private static boolean needsPeers(
             ClusterConfig cluster, Set<String> roles, PeerProtectionHistory history) {
-        boolean onlyVoter = cluster.join().size() == 1 && roles.contains("controller");
         return switch (history) {
             case ALONE -> false;
             case OPEN, ENCRYPTED, AUTHENTICATED -> true;
-            case NEW, CONFINED ->
-                    roles.equals(Set.of("controller"))
-                            || !(onlyVoter
-                                    || cluster.join().stream().allMatch(at -> isOwn(at, cluster)));
+            case NEW, CONFINED -> namesPeers(cluster, roles);
         };
+    }
+
+    private static boolean namesPeers(ClusterConfig cluster, Set<String> roles) {
+        boolean onlyVoter = cluster.join().size() == 1 && roles.contains("controller");
+        return roles.equals(Set.of("controller"))
+                || !(onlyVoter || cluster.join().stream().allMatch(at -> isOwn(at, cluster)));
     }
 
     private static boolean isOwn(HostPort address, ClusterConfig cluster) {
@@ -80,10 +92,14 @@ public record PeerProtectionInputs(
         return cluster.tls().filter(tls -> !tls.required()).isPresent();
     }
 
+    /// Whether a client needs a login or an ACL.
+    boolean protectsClients() {
+        return authenticatesClients || hasAuthorizer;
+    }
+
     /// Whether the settings call for the authentication of other nodes.
     boolean expectsAuthentication() {
-        return listener.filter(NodeListener::authenticates).isPresent()
-                || (authenticatesClients && !loopback);
+        return listener.filter(NodeListener::authenticates).isPresent() || protectsClients();
     }
 
     /// Whether other nodes must present a certificate when `tls` provides the protection. Without
@@ -95,6 +111,8 @@ public record PeerProtectionInputs(
         }
         return tls.authenticates()
                 || authenticatesClients
+                // Nodes that already run without certificates may have none that this one accepts.
+                || (hasAuthorizer && !(hasPeers && history == PeerProtectionHistory.ENCRYPTED))
                 || mode == Mode.REQUIRED
                 || history == PeerProtectionHistory.AUTHENTICATED;
     }

@@ -15,6 +15,7 @@ import io.moldau.proto.admin.AdminNodesGrpc;
 import io.moldau.proto.logstarts.LogStartsGrpc;
 import io.moldau.proto.replication.ReplicationGrpc;
 import io.moldau.proto.share.SharePartitionsGrpc;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -31,7 +32,8 @@ public final class PeerProtectionPlan {
         this.config = config;
         var history = PeerProtectionHistory.read(quorumDirectory());
         this.inputs =
-                PeerProtectionInputs.of(config, history, isLoopback(config.cluster().listen()));
+                PeerProtectionInputs.of(
+                        config, history, hasPeers(), isLoopback(config.cluster().listen()));
         this.policy = PeerProtectionPolicy.decide(inputs, this::credentialError);
     }
 
@@ -60,6 +62,22 @@ public final class PeerProtectionPlan {
 
     public PeerProtectionPolicy policy() {
         return policy;
+    }
+
+    /// Returns why the cluster admits no new node through a port that is open to its members.
+    public Optional<String> joinRefusal() {
+        return PeerProtectionPolicy.joinRefusal(inputs, policy);
+    }
+
+    private boolean hasPeers() {
+        try {
+            return !StoredPeers.read(quorumDirectory()).members().isEmpty();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(
+                    "%s cannot be read (%s): check its permissions"
+                            .formatted(quorumDirectory(), unreadable),
+                    unreadable);
+        }
     }
 
     public Path quorumDirectory() {

@@ -28,6 +28,8 @@ public record PeerProtectionPolicy(
             "any process on this machine can join the cluster through the loopback port";
     private static final String SECRET_REMEDY =
             "set the same cluster.secret on all nodes (openssl rand -hex 32) or cluster.tls.*";
+    private static final String ADD_SECRET =
+            "restart each node with the same cluster.secret and cluster.secret.required=false, then each without the latter";
     private static final String REMEDY =
             SECRET_REMEDY
                     + ", use SSL or SASL with PLAIN or SCRAM on the controller listener, or accept"
@@ -40,7 +42,8 @@ public record PeerProtectionPolicy(
         LISTENER,
         /// No protection, at the configured address.
         OPEN,
-        /// No protection, on loopback instead of the configured address.
+        /// No protection, on loopback instead of the configured address, for local nodes that an
+        /// earlier release admitted.
         LOOPBACK,
         /// No other node is accepted.
         CLOSED
@@ -133,10 +136,7 @@ public record PeerProtectionPolicy(
                         .map(listener ->
                                 "to protect it with %s, restart each node with cluster.protection=optional, then each with cluster.protection=required"
                                         .formatted(listener))
-                        .orElse(
-                                "restart each node with the same cluster.secret and"
-                                        + " cluster.secret.required=false, then each without the"
-                                        + " latter");
+                        .orElse(ADD_SECRET);
         return open(
                 inputs,
                 "%s, because this cluster was bootstrapped without protection: %s"
@@ -188,27 +188,47 @@ public record PeerProtectionPolicy(
         if (inputs.mode() != Mode.AUTO) {
             return closed(inputs, "cluster.protection is set, but no setting provides credentials");
         }
-        if (!inputs.authenticatesClients()) {
+        if (!inputs.protectsClients()) {
             return unprotected(inputs);
         }
+        boolean staysLocal =
+                inputs.loopback() || !(inputs.needsPeers() || inputs.cluster().listenRequired());
+        if (inputs.history() == PeerProtectionHistory.CONFINED && inputs.hasPeers() && staysLocal) {
+            return existingOnLoopback(inputs);
+        }
+        return closed(
+                inputs,
+                "%s, but no setting makes other nodes authenticate"
+                        .formatted(
+                                inputs.authenticatesClients()
+                                        ? "clients must authenticate"
+                                        : "ACLs apply to clients"));
+    }
 
-        if (inputs.loopback()) {
-            return new PeerProtectionPolicy(
-                    Kind.OPEN,
-                    ANY_LOCAL_PROCESS,
-                    Level.DEBUG,
-                    false,
-                    PeerProtectionHistory.CONFINED);
-        }
-        var cause = "clients must authenticate, but no setting makes other nodes authenticate";
-        if (inputs.needsPeers() || inputs.cluster().listenRequired()) {
-            return closed(inputs, cause);
-        }
-        var description =
-                "%s, but no other machine can, because %s. To add nodes, %s"
-                        .formatted(ANY_LOCAL_PROCESS, cause, REMEDY);
+    /// Releases up to 0.5.0 admitted local nodes without credentials, and those still have none.
+    private static PeerProtectionPolicy existingOnLoopback(PeerProtectionInputs inputs) {
         return new PeerProtectionPolicy(
-                Kind.LOOPBACK, description, Level.INFO, false, PeerProtectionHistory.CONFINED);
+                inputs.loopback() ? Kind.OPEN : Kind.LOOPBACK,
+                "any process on this machine can act as a node and read everything, because this cluster was bootstrapped without protection: "
+                        + ADD_SECRET,
+                Level.ERROR,
+                true,
+                PeerProtectionHistory.CONFINED);
+    }
+
+    /// Returns why a new node is refused although the port is open. An existing cluster that
+    /// protects its clients keeps such a port only for its members.
+    static Optional<String> joinRefusal(PeerProtectionInputs inputs, PeerProtectionPolicy policy) {
+        boolean isOpenByDefault =
+                inputs.mode() == Mode.AUTO
+                        && !inputs.isExplicit()
+                        && policy.kind != Kind.CLOSED
+                        && policy.history != PeerProtectionHistory.AUTHENTICATED;
+        return isOpenByDefault && inputs.protectsClients()
+                ? Optional.of(
+                        "the cluster protects its clients but its nodes do not authenticate each other, so it admits no new node: %s, and give this node the same secret"
+                                .formatted(ADD_SECRET))
+                : Optional.empty();
     }
 
     private static PeerProtectionPolicy unprotected(PeerProtectionInputs inputs) {
@@ -234,7 +254,9 @@ public record PeerProtectionPolicy(
                 Kind.CLOSED,
                 "the port between nodes accepts no other node: %s. To add nodes, %s"
                         .formatted(cause, REMEDY),
-                Level.WARN,
+                inputs.listener().isPresent() || inputs.mode() != Mode.AUTO
+                        ? Level.WARN
+                        : Level.INFO,
                 false,
                 PeerProtectionHistory.CONFINED);
     }

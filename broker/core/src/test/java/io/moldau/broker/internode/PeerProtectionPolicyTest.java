@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,10 @@ class PeerProtectionPolicyTest {
     private static final String SASL_NODES =
             internal("SASL_PLAINTEXT") + "\n" + plain("internal", "pw");
 
+    private static final String AUTHORIZER =
+            "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+    private static final String ON_LOOPBACK = "cluster.listen=127.0.0.1:9094";
+
     @TempDir Path data;
 
     private PeerProtectionPolicy policy(String... lines) {
@@ -47,9 +52,20 @@ class PeerProtectionPolicyTest {
 
     /// Writes the quorum directory of a cluster member.
     private void becomeMember(PeerProtectionHistory history) {
-        var self = new ClusterPeer(1, Uuid.randomUuid(), new HostPort("a", 9094));
-        var initialMembership = new InitialMembership("cluster", List.of(self));
-        var membership = new NodeMembership(1, initialMembership, List.of(self), self.address());
+        becomeMember(history, "a", "b");
+    }
+
+    private void becomeMember(PeerProtectionHistory history, String... hosts) {
+        var voters =
+                IntStream.range(0, hosts.length)
+                        .mapToObj(i ->
+                                new ClusterPeer(
+                                        i + 1, Uuid.randomUuid(), new HostPort(hosts[i], 9094)))
+                        .toList();
+        var self = voters.getFirst();
+        var membership =
+                new NodeMembership(
+                        1, new InitialMembership("cluster", voters), voters, self.address());
         var quorum = data.resolve("quorum");
         new StoredMembership(self.directoryId(), Optional.of(membership)).write(quorum);
         history.write(quorum);
@@ -79,8 +95,6 @@ class PeerProtectionPolicyTest {
     void theSuggestedSettingsAllowStartup() {
         assertThat(policy(SASL_CLIENTS, "cluster.secret=0123456789abcdef").kind())
                 .isEqualTo(Kind.EXPLICIT);
-        assertThat(policy(SASL_CLIENTS, "cluster.listen=127.0.0.1:9094").kind())
-                .isEqualTo(Kind.OPEN);
         var accepted = policy(SASL_CLIENTS, "cluster.protection=none");
         assertThat(accepted.kind()).isEqualTo(Kind.OPEN);
         assertThat(accepted.expectsAuthentication()).isTrue();
@@ -146,7 +160,7 @@ class PeerProtectionPolicyTest {
 
     @Test
     void aClosedPortDoesNotOpenAtARestart() {
-        becomeMember(policy(SASL_CLIENTS, "cluster.join").history());
+        becomeMember(policy(SASL_CLIENTS, "cluster.join").history(), "a");
 
         assertThat(policy(SASL_CLIENTS, "cluster.join").kind()).isEqualTo(Kind.CLOSED);
     }
@@ -201,5 +215,55 @@ class PeerProtectionPolicyTest {
                 .isEqualTo(PeerProtectionHistory.AUTHENTICATED);
         assertThat(policy(optional, "cluster.protection=none").history())
                 .isEqualTo(PeerProtectionHistory.OPEN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SASL_CLIENTS, AUTHORIZER})
+    void aSecuredSingleNodeAdmitsNobodyFromLoopback(String secured) {
+        for (var listen : List.of("cluster.listen", ON_LOOPBACK)) {
+            var plan = NodeSettings.plan(data, secured, "cluster.join", listen);
+
+            assertThat(plan.protection().acceptsUnauthenticated()).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {SASL_CLIENTS, AUTHORIZER})
+    void aNewSecuredClusterOnLoopbackNeedsProtection(String secured) {
+        assertRejected("no setting makes other nodes authenticate", secured, ON_LOOPBACK);
+    }
+
+    @Test
+    void aMemberWithoutPeersClosesItsPortOnceItIsSecured() {
+        becomeMember(PeerProtectionHistory.OPEN, "a");
+
+        assertThat(policy(SASL_CLIENTS, "cluster.join").kind()).isEqualTo(Kind.CLOSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"OPEN", "CONFINED"})
+    void aSecuredClusterWithAnOpenPortKeepsItsMembersAndAdmitsNoOther(
+            PeerProtectionHistory history) {
+        becomeMember(history);
+
+        var policy = policy(SASL_CLIENTS, ON_LOOPBACK);
+
+        assertThat(policy.kind()).isEqualTo(Kind.OPEN);
+        assertThat(policy.history()).isEqualTo(history);
+        assertThat(policy.expectsAuthentication()).isTrue();
+        assertThat(NodeSettings.plan(data, SASL_CLIENTS, ON_LOOPBACK).joinRefusal()).isPresent();
+        assertThat(NodeSettings.plan(data, SASL_CLIENTS, "cluster.protection=none").joinRefusal())
+                .isEmpty();
+    }
+
+    @Test
+    void aPortThatLocalNodesHaveJoinedStaysOnLoopback() {
+        becomeMember(PeerProtectionHistory.CONFINED);
+
+        var plan = NodeSettings.plan(data, SASL_CLIENTS, "cluster.join", "cluster.listen");
+
+        assertThat(plan.movesToLoopback()).isTrue();
+        assertThat(plan.protection().acceptsUnauthenticated()).isTrue();
+        assertThat(plan.joinRefusal()).isPresent();
     }
 }

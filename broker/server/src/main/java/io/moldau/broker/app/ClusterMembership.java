@@ -9,6 +9,7 @@ import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.internode.PeerProtectionPlan;
+import io.moldau.broker.internode.PeerProtectionPolicy;
 import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
@@ -449,6 +450,7 @@ final class ClusterMembership implements AutoCloseable {
         if (service != null) {
             var cluster = initialMembership();
             var members = new QuorumMembers(quorum, self);
+            peerProtection.joinRefusal().ifPresent(service::refuseNewNodes);
             service.open(
                     new MembershipService.ClusterContext(
                             cluster, members, this::persistMembership));
@@ -508,7 +510,11 @@ final class ClusterMembership implements AutoCloseable {
                         .sorted()
                         .toList(),
                 voters.stream().anyMatch(voter -> voter.directoryId().equals(directoryId)),
-                interNodePortUnavailable ? Optional.empty() : Optional.of(self.address()));
+                interNodePortUnavailable
+                                || peerProtection.policy().kind()
+                                        == PeerProtectionPolicy.Kind.CLOSED
+                        ? Optional.empty()
+                        : Optional.of(self.address()));
     }
 
     /// Returns the effective settings; see [ClusterPlan#config].

@@ -8,6 +8,7 @@ import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.ReportFormat;
 import io.moldau.cli.dev.cluster.ClusterSpec;
 import io.moldau.cli.dev.cluster.HttpAddresses;
+import io.moldau.cli.dev.cluster.LocalSecret;
 import io.moldau.cli.dev.cluster.LocalStore;
 import io.moldau.cli.dev.cluster.PortReservations;
 import io.moldau.cli.node.DefaultDataDirectory;
@@ -291,6 +292,7 @@ public final class DevCommand extends MoldauCommand {
         settings.put("node.id", Integer.toString(id));
         settings.put("cluster.listen", "127.0.0.1:" + clusterPort(id));
         settings.putAll(LocalStore.prepare(overrides, dataDirectory()));
+        settings.putAll(LocalSecret.settings(settings, dataDirectory()));
         settings.putAll(admin.settingsOf(id));
         settings.putAll(registry.settingsOf(id));
         var arguments = new ArrayList<>(List.of("start"));

@@ -58,6 +58,8 @@ class CheckRemovalCommandTest {
         start(
                 directory,
                 Map.of(
+                        "cluster.secret",
+                        "0123456789abcdef0123456789abcdef",
                         "authorizer.class.name",
                         "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                         "allow.everyone.if.no.acl.found",

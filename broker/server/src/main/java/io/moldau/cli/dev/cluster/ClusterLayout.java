@@ -158,6 +158,7 @@ final class ClusterLayout {
         if (spec.nodeCount() > 1 || !spec.ephemeral()) {
             settings.put("cluster.listen", peerAddresses.get(id - 1));
             settings.put("cluster.join", String.join(",", peerAddresses));
+            settings.putAll(LocalSecret.settings(settings, directory));
         }
         if (isSecured()) {
             addControlListener(settings, controlAddresses.get(id - 1));

@@ -32,7 +32,8 @@ public final class LocalStore {
             complete.putIfAbsent(URL, clusterDirectory.resolve("store").toUri().toString());
         }
         if (Boolean.parseBoolean(settings.get(ENABLE))) {
-            complete.computeIfAbsent(KEY_FILE, _ -> backupKey(clusterDirectory).toString());
+            complete.computeIfAbsent(
+                    KEY_FILE, _ -> keyFile(clusterDirectory, "backup.key", KEY_FILE).toString());
         }
         var url = complete.getOrDefault(URL, "").strip();
         try {
@@ -50,8 +51,9 @@ public final class LocalStore {
         return complete;
     }
 
-    private static Path backupKey(Path clusterDirectory) {
-        var file = clusterDirectory.resolve("backup.key");
+    /// Returns a file with a random key that only its owner can read, and creates it if necessary.
+    static Path keyFile(Path clusterDirectory, String name, String setting) {
+        var file = clusterDirectory.resolve(name);
         try {
             if (!Files.exists(file) || Files.size(file) == 0) {
                 byte[] key = new byte[KEY_BYTES];
@@ -68,7 +70,7 @@ public final class LocalStore {
         } catch (IOException e) {
             throw CliException.failure(
                     "Cannot write %s (%s). Choose another data directory, or set %s."
-                            .formatted(file, e, KEY_FILE));
+                            .formatted(file, e, setting));
         }
     }
 }
