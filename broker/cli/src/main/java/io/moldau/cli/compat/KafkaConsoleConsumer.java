@@ -253,7 +253,7 @@ final class KafkaConsoleConsumer {
 
     private void write(ConsumerRecord<byte[], byte[]> record) throws IOException {
         try {
-            format.write(record, out);
+            format.write(record, out, out.literals());
         } catch (SerializationException failure) {
             if (!args.has("--skip-message-on-error")) {
                 throw failure;

@@ -3,14 +3,19 @@ package io.moldau.cli.records;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.OutputTarget;
+import io.moldau.cli.text.TerminalEscapes;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// Writes records to standard output and tracks how many bytes have been delivered: read from a
 /// pipe, or synced to a file.
+///
+/// On a terminal, each write passes through [TerminalEscapes], so it must have whole characters.
+/// Only [#literals()] bypasses that.
 ///
 /// `head` reads everything in the pipe, prints some of it and exits. The first records are
 /// therefore flushed one at a time, so that it reads no more records than it prints.
@@ -28,6 +33,8 @@ public final class RecordOutput extends OutputStream {
     private final PrintStream out;
     private final PrintStream err;
     private final OutputTarget target;
+    private final boolean isTerminal;
+    private final OutputStream literals = new Literals();
     private long written;
     private long flushed;
     private long synced;
@@ -39,16 +46,52 @@ public final class RecordOutput extends OutputStream {
         out = session.rawOut();
         err = session.err();
         target = session.target();
+        isTerminal = session.terminal();
     }
 
     @Override
     public void write(int b) {
-        out.write(b);
-        written++;
+        if (isTerminal) {
+            write(new byte[] {(byte) b}, 0, 1);
+        } else {
+            writeUnchanged(b);
+        }
     }
 
     @Override
     public void write(byte[] bytes, int offset, int length) {
+        if (isTerminal) {
+            TerminalEscapes.write(
+                    ByteBuffer.wrap(bytes, offset, length),
+                    text -> writeUnchanged(text, 0, text.length));
+        } else {
+            writeUnchanged(bytes, offset, length);
+        }
+    }
+
+    /// Returns the stream for the separators that the user has chosen, which are never escaped.
+    public OutputStream literals() {
+        return literals;
+    }
+
+    private final class Literals extends OutputStream {
+        @Override
+        public void write(int b) {
+            writeUnchanged(b);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            writeUnchanged(bytes, offset, length);
+        }
+    }
+
+    private void writeUnchanged(int b) {
+        out.write(b);
+        written++;
+    }
+
+    private void writeUnchanged(byte[] bytes, int offset, int length) {
         out.write(bytes, offset, length);
         written += length;
     }

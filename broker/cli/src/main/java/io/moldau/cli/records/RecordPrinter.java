@@ -170,10 +170,10 @@ final class RecordPrinter {
     /// Returns false if the record is left out.
     ///
     /// @throws CliException if the command must stop before the record
-    boolean print(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
+    boolean print(ConsumerRecord<byte[], byte[]> record, RecordOutput out) throws IOException {
         examined++;
         if (!canStop()) {
-            text.write(record, out);
+            text.write(record, out, out.literals());
             printed++;
             return true;
         }
@@ -200,7 +200,7 @@ final class RecordPrinter {
                 if (cause != null) {
                     return false;
                 }
-                text.write(withDecodedParts(record, decoded), out);
+                text.write(withDecodedParts(record, decoded), out, out.literals());
             }
         }
         printed++;

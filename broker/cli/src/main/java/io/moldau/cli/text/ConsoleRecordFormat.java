@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes a record as the default formatter of `kafka-console-consumer` does.
 public final class ConsoleRecordFormat {
     private interface Field {
-        void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException;
+        void write(ConsumerRecord<byte[], byte[]> record, OutputStream out, OutputStream literals)
+                throws IOException;
     }
 
     /// Writes a key, a value or the value of a header.
@@ -47,24 +48,27 @@ public final class ConsoleRecordFormat {
         }
         if (isTrue("print.key")) {
             var key = payload("key");
-            fields.add((record, out) -> key.write(record, record.key(), out));
+            fields.add((record, out, _) -> key.write(record, record.key(), out));
         }
         if (!properties.containsKey("print.value") || isTrue("print.value")) {
             var value = payload("value");
-            fields.add((record, out) -> value.write(record, record.value(), out));
+            fields.add((record, out, _) -> value.write(record, record.value(), out));
         }
     }
 
-    public void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
+    /// @param literals receives the separators
+    public void write(
+            ConsumerRecord<byte[], byte[]> record, OutputStream out, OutputStream literals)
+            throws IOException {
         for (int i = 0; i < fields.size(); i++) {
-            fields.get(i).write(record, out);
-            out.write(i < fields.size() - 1 ? fieldSeparator : lineSeparator);
+            fields.get(i).write(record, out, literals);
+            literals.write(i < fields.size() - 1 ? fieldSeparator : lineSeparator);
         }
     }
 
     private void addText(String property, Function<ConsumerRecord<byte[], byte[]>, String> text) {
         if (isTrue(property)) {
-            fields.add((record, out) -> out.write(bytes(text.apply(record))));
+            fields.add((record, out, _) -> out.write(bytes(text.apply(record))));
         }
     }
 
@@ -79,15 +83,18 @@ public final class ConsoleRecordFormat {
     }
 
     private Field headers() {
-        var separator = properties.getOrDefault("headers.separator", ",");
+        var separator = bytes(properties.getOrDefault("headers.separator", ","));
         var value = payload("headers");
-        return (record, out) -> {
+        return (record, out, literals) -> {
             var headers = record.headers().toArray();
             if (headers.length == 0) {
                 out.write(bytes("NO_HEADERS"));
             }
             for (int i = 0; i < headers.length; i++) {
-                out.write(bytes((i == 0 ? "" : separator) + headers[i].key() + ":"));
+                if (i > 0) {
+                    literals.write(separator);
+                }
+                out.write(bytes(headers[i].key() + ":"));
                 value.write(record, headers[i].value(), out);
             }
         };

@@ -103,11 +103,14 @@ public final class RecordFormat {
         return parts.contains(new Part.Field(letter));
     }
 
-    public void write(ConsumerRecord<byte[], byte[]> record, OutputStream out) throws IOException {
+    /// @param literals receives the bytes of the format itself
+    public void write(
+            ConsumerRecord<byte[], byte[]> record, OutputStream out, OutputStream literals)
+            throws IOException {
         for (var part : parts) {
             switch (part) {
                 case Part.Literal(var bytes) ->
-                        out.write(bytes.getBytes(StandardCharsets.ISO_8859_1));
+                        literals.write(bytes.getBytes(StandardCharsets.ISO_8859_1));
                 case Part.Field(var letter) -> writeField(letter, record, out);
             }
         }

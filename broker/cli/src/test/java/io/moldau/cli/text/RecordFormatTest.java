@@ -87,7 +87,7 @@ class RecordFormatTest {
     private static byte[] written(String format, ConsumerRecord<byte[], byte[]> record)
             throws IOException {
         var out = new ByteArrayOutputStream();
-        RecordFormat.parse(format).write(record, out);
+        RecordFormat.parse(format).write(record, out, out);
         return out.toByteArray();
     }
 
