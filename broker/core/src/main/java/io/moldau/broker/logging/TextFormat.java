@@ -1,9 +1,9 @@
 package io.moldau.broker.logging;
 
+import io.moldau.broker.text.ControlCharacters;
 import java.io.PrintWriter;
-import java.io.StringWriter;
+import java.io.Writer;
 import java.util.Locale;
-import java.util.regex.Pattern;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 
@@ -15,9 +15,6 @@ record TextFormat(boolean colour) implements EventFormat {
     private static final String MOLDAU_PREFIX = "io.moldau.";
     private static final String DIM = "\033[2m";
     private static final String PLAIN = "\033[0m";
-
-    private static final Pattern CONTROL_EXCEPT_NEWLINE_AND_TAB =
-            Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
 
     @Override
     public String format(LogEvent event) {
@@ -73,7 +70,7 @@ record TextFormat(boolean colour) implements EventFormat {
                 case '\r' -> line.append("\\r");
                 case '\t' -> line.append("\\t");
                 default -> {
-                    if (Character.isISOControl(c)) {
+                    if (ControlCharacters.contains(c)) {
                         line.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
                     } else {
                         line.append(c);
@@ -98,10 +95,24 @@ record TextFormat(boolean colour) implements EventFormat {
         }
     }
 
+    /// The message of an exception may contain a name that a client chose, so each line that the
+    /// JDK prints stays one line.
     static String stackTrace(Throwable failure) {
-        StringWriter text = new StringWriter();
-        failure.printStackTrace(new PrintWriter(text, true));
-        // Exception messages may contain names that clients chose.
-        return CONTROL_EXCEPT_NEWLINE_AND_TAB.matcher(text.toString()).replaceAll("\ufffd");
+        var text = new StringBuilder();
+        failure.printStackTrace(
+                new PrintWriter(Writer.nullWriter()) {
+                    @Override
+                    public void println(Object line) {
+                        println(String.valueOf(line));
+                    }
+
+                    @Override
+                    public void println(String line) {
+                        var content = line.stripLeading();
+                        escape(text.repeat('\t', line.length() - content.length()), content);
+                        text.append('\n');
+                    }
+                });
+        return text.toString();
     }
 }

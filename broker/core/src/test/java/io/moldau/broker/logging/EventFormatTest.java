@@ -92,6 +92,20 @@ class EventFormatTest {
                 .containsOnlyOnce("\n");
     }
 
+    @Test
+    void theMessageOfAFailureCannotForgeOrReverseALine() {
+        var name = "g\nERROR forged\u2028\u202e";
+        var failure = new IllegalStateException(name, new IllegalArgumentException(name));
+        var event =
+                new LogEvent(
+                        TIME_MS, Level.ERROR, "a.B", "t", name, List.of(), Optional.of(failure));
+
+        assertThat(text(event))
+                .contains(
+                        "\nCaused by: java.lang.IllegalArgumentException: g\\nERROR forged\\u2028\\u202e\n\t")
+                .doesNotContain("\nERROR", "\u2028", "\u202e");
+    }
+
     /// A client that chooses a client id or a topic name must not be able to forge a log line.
     @Property(tries = 200)
     void inputCannotForgeALine(@ForAll String message, @ForAll String key, @ForAll String value) {
