@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.text.SuggestedCommands;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.env.UnitFormat;
@@ -77,7 +78,7 @@ final class BlockingTransactions {
                                     id,
                                     UnitFormat.duration(Math.max(0, nowMs - sinceMs)),
                                     UnitFormat.duration(transaction.transactionTimeoutMs()),
-                                    id);
+                                    SuggestedCommands.operand(id, "ID"));
         } catch (ExecutionException _) {
             return prefix + id + ".";
         }

@@ -5,6 +5,7 @@ import io.moldau.broker.admin.model.LagModel.LagFinding;
 import io.moldau.broker.admin.model.LagModel.LagSample;
 import io.moldau.broker.admin.model.LagModel.PartitionLag;
 import io.moldau.broker.text.ControlCharacters;
+import io.moldau.broker.text.SuggestedCommands;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.endpoint.Diagnostics;
@@ -40,7 +41,7 @@ record LagReport(LagExplanation lag) {
                     .println(
                             session.red(verdict.title() + ".")
                                     + " Run 'moldau groups explain %s'."
-                                            .formatted(Words.shellQuote(Table.printable(group))));
+                                            .formatted(SuggestedCommands.operand(group, "GROUP")));
         }
     }
 

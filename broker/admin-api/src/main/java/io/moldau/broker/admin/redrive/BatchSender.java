@@ -4,6 +4,7 @@ import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.admin.operation.ManagedCluster;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.text.SuggestedCommands;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -98,7 +99,7 @@ final class BatchSender {
                                     records.firstKey(),
                                     records.lastKey(),
                                     options.topic(),
-                                    options.group()));
+                                    SuggestedCommands.operand(options.group(), "GROUP")));
         }
         if (options.unconfirmed() == RedriveRun.Unconfirmed.SKIP) {
             records.clear();

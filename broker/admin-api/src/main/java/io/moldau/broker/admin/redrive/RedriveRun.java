@@ -5,6 +5,7 @@ import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.admin.operation.ManagedCluster;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.deadletter.DeadLetter;
+import io.moldau.broker.text.SuggestedCommands;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -254,7 +255,7 @@ public final class RedriveRun {
                                     letter.copy().topic(),
                                     letter.copy().partition(),
                                     record.topic(),
-                                    options.group()));
+                                    SuggestedCommands.operand(options.group(), "GROUP")));
         }
         return options.unverified() == Unverified.SKIP ? null : record;
     }

@@ -5,6 +5,7 @@ import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.admin.model.LagModel.LagFinding;
 import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.text.NameLists;
+import io.moldau.broker.text.SuggestedCommands;
 import io.moldau.broker.traffic.LagHistory;
 import io.moldau.env.UnitFormat;
 import io.moldau.metadata.RebalanceLog;
@@ -166,7 +167,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
                                 seconds(transaction.get().timeoutMs()),
                                 blocked),
                 "Make its producer commit. If that producer will not return, run 'moldau transactions abort %s'. An abort or a timeout discards the records, which a job such as Flink's may not write again."
-                        .formatted(id != null && id.matches("\\w[\\w.:-]*") ? id : "ID"));
+                        .formatted(SuggestedCommands.operand(id, "ID")));
     }
 
     private static Text quota(List<PartitionFacts> affected) {
