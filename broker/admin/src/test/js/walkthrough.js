@@ -438,16 +438,19 @@ step("a group with an untrusted name has exact offsets and is deleted", async ()
 step("users are added, changed and deleted", async () => {
   await follow("Access");
   await press("Add user");
-  await fill({ User: "민지", Password: "first" });
-  await submit("Add", "moldau users add '민지'");
-  await press("Change the password of 민지");
+  await fill({ User: "User:min ji", Password: "first" });
+  await press("Add", dialog);
+  await dialog.getByRole("alert").filter({ hasText: "Write 'min ji'." }).waitFor();
+  await fill({ User: "min ji" });
+  await submit("Add", "moldau users add 'min ji'");
+  await press("Change the password of min ji");
   await fill({ Password: "second" });
   await submit("Change", "moldau users password");
   await inspect("users");
-  await press("Delete 민지");
-  await fill({ Name: "민지" });
+  await press("Delete min ji");
+  await fill({ Name: "min ji" });
   await submit("Delete", "moldau users remove");
-  await row("민지").waitFor({ state: "detached" });
+  await row("min ji").waitFor({ state: "detached" });
 });
 
 step("a denial is explained and allowed", async () => {

@@ -164,7 +164,7 @@ class ClusterCheckIT {
 
     private void checkWithFewerRights(InProcessNodes nodes) throws IOException {
         logIn("reader", nodes);
-        awaitCheck("", ExitStatus.UNCHECKED, "unchecked 14 checks - .*not authorized for DESCRIBE");
+        awaitCheck("", ExitStatus.UNCHECKED, "unchecked 15 checks - .*not authorized for DESCRIBE");
 
         logIn("admin", nodes);
         run("acls allow --principal reader --operation Describe --cluster").assertSuccess();
@@ -225,7 +225,7 @@ class ClusterCheckIT {
         try (var cluster = version.cluster(3)) {
             cluster.start();
             connection = "-b " + cluster.bootstrap();
-            awaitCheck("", ExitStatus.UNCHECKED, "unchecked 14 checks - No running broker has a");
+            awaitCheck("", ExitStatus.UNCHECKED, "unchecked 15 checks - No running broker has a");
 
             version.select(Version.CURRENT);
             cluster.node(3).close();

@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.acl.Resource;
 import io.moldau.cli.common.CliException;
 import java.util.ArrayList;
@@ -153,13 +154,18 @@ final class AclOptions {
             return operations.stream().map(AclOptions::operation).toList();
         }
 
+        /// Returns the ACLs to create.
         List<AclBinding> bindings(AclPermissionType permission) {
             var pattern = resources.pattern();
-            return operations().stream()
-                    .map(operation ->
-                            new AccessControlEntry(principal(), host, operation, permission))
-                    .map(entry -> new AclBinding(pattern, entry))
-                    .toList();
+            var acls =
+                    operations().stream()
+                            .map(operation ->
+                                    new AccessControlEntry(
+                                            principal(), host, operation, permission))
+                            .map(entry -> new AclBinding(pattern, entry))
+                            .toList();
+            acls.forEach(acl -> CliException.rejectUsage(NameSpelling.aclProblem(acl)));
+            return acls;
         }
 
         List<AclBindingFilter> filters() {

@@ -87,11 +87,12 @@ public final class AclsCommand extends CommandGroup {
             warnOfIneffective(admin, acls);
         }
 
-        /// Older versions accepted ACLs that the built-in authorizer can never match.
+        /// Kafka's requests and older versions can store ACLs that the built-in authorizer can
+        /// never match.
         private void warnOfIneffective(Admin admin, List<AclBinding> acls) throws Exception {
             var problems =
                     acls.stream()
-                            .flatMap(acl -> AclValidation.problem(acl).stream())
+                            .flatMap(acl -> AclValidation.storedProblem(acl).stream())
                             .distinct()
                             .toList();
             if (!problems.isEmpty() && !mayUsePlugin(admin)) {

@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.setting.SettingUnits;
 import io.moldau.cli.admin.ClusterResources.Topic;
 import io.moldau.cli.common.AlterConfigOps;
@@ -159,10 +160,7 @@ public final class ApplyCommand extends FormattedCommand {
         }
         for (var user : resources.users()) {
             if (user.passwordFile() != null) {
-                UsersCommand.loginObstacle(user.name())
-                        .ifPresent(reason -> {
-                            throw CliException.usage(reason);
-                        });
+                CliException.rejectUsage(NameSpelling.scramUserProblem(user.name()));
                 var source =
                         new PasswordSource(
                                 file.resolveSibling(user.passwordFile()), "", "passwordFile");

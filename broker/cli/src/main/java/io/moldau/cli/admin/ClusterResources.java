@@ -1,5 +1,6 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.acl.Resource;
 import io.moldau.broker.admin.json.InvalidJsonException;
 import io.moldau.broker.admin.json.JsonReader;
@@ -40,15 +41,10 @@ public record ClusterResources(List<Topic> topics, List<User> users) {
         public User {
             if (name.startsWith(PREFIX)) {
                 name = name.substring(PREFIX.length());
-            } else if (name.matches("(?is)(user|group)\\s*:.*")) {
-                throw new InvalidJsonException(
-                        "'%s' is not a user's name or principal. Write NAME or User:NAME."
-                                .formatted(name));
             }
-            if (name.isEmpty() || isPadded(name)) {
-                throw new InvalidJsonException(
-                        "The user name '%s' is empty, or starts or ends with a space. Correct it."
-                                .formatted(name));
+            var problem = NameSpelling.userProblem(name);
+            if (problem.isPresent()) {
+                throw new InvalidJsonException(problem.get());
             }
         }
 
@@ -80,7 +76,6 @@ public record ClusterResources(List<Topic> topics, List<User> users) {
                         "Each ACL of %s needs operations and exactly one of topic, group, transactionalId and cluster."
                                 .formatted(principal));
             }
-            requireMatchable(resources.getFirst(), principal);
             var pattern =
                     new ResourcePattern(
                             resources.getFirst().type(),
@@ -88,12 +83,16 @@ public record ClusterResources(List<Topic> topics, List<User> users) {
                             prefixed ? PatternType.PREFIXED : PatternType.LITERAL);
             var permission = deny ? AclPermissionType.DENY : AclPermissionType.ALLOW;
             var hosts = Objects.requireNonNullElse(host, "*");
-            return operations.stream()
-                    .map(AclOptions::operation)
-                    .map(operation ->
-                            new AccessControlEntry(principal, hosts, operation, permission))
-                    .map(entry -> new AclBinding(pattern, entry))
-                    .toList();
+            var acls =
+                    operations.stream()
+                            .map(AclOptions::operation)
+                            .map(operation ->
+                                    new AccessControlEntry(principal, hosts, operation, permission))
+                            .map(entry -> new AclBinding(pattern, entry))
+                            .toList();
+            CliException.rejectUsage(NameSpelling.aclProblem(acls.getFirst()));
+            requireMatchable(resources.getFirst(), principal);
+            return acls;
         }
 
         /// A denial that can match nothing would look like a protection.
@@ -102,9 +101,7 @@ public record ClusterResources(List<Topic> topics, List<User> users) {
             boolean isMatchable =
                     name.equals("*")
                             ? !prefixed
-                            : resource.type() == ResourceType.TOPIC
-                                    ? name.matches("[\\w.-]+")
-                                    : !isPadded(name);
+                            : resource.type() != ResourceType.TOPIC || name.matches("[\\w.-]+");
             if (!isMatchable) {
                 throw CliException.usage(
                         "An ACL of %s has the name '%s', which is a pattern, or has spaces or other invalid characters. Write a name, * alone, or a prefix with \"prefixed\": true."
@@ -136,9 +133,5 @@ public record ClusterResources(List<Topic> topics, List<User> users) {
                         "The %s %s is listed twice; merge its entries.".formatted(kind, name));
             }
         }
-    }
-
-    private static boolean isPadded(String name) {
-        return name.matches("(?s)[\\s\\p{Z}].*|.*[\\s\\p{Z}]");
     }
 }

@@ -1,18 +1,18 @@
 package io.moldau.cli.admin;
 
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.PasswordSource;
 import io.moldau.cli.text.Table;
+import io.moldau.cli.text.Words;
 import io.moldau.metadata.SaltedCredential;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -46,15 +46,6 @@ public final class UsersCommand extends CommandGroup {
                 .flatMap(user -> user.credentialInfos().stream())
                 .map(ScramCredentialInfo::mechanism)
                 .toList();
-    }
-
-    /// Kafka's clients and its parser of SCRAM messages accept only ASCII in a name.
-    static Optional<String> loginObstacle(String name) {
-        return StandardCharsets.US_ASCII.newEncoder().canEncode(name)
-                ? Optional.empty()
-                : Optional.of(
-                        "The user %s cannot log in, because SCRAM accepts only ASCII characters in a name. Choose another name."
-                                .formatted(name));
     }
 
     static void upsertCredentials(
@@ -120,15 +111,15 @@ public final class UsersCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
+            CliException.rejectUsage(NameSpelling.scramUserProblem(name));
             if (!mechanisms(name, admin).isEmpty()) {
                 throw CliException.failure(
                         "User %s already exists; change the password with: moldau users password %s"
-                                .formatted(name, name));
+                                .formatted(name, Words.shellQuote(name)));
             }
 
             upsertCredentials(name, password.read(name), ALL_MECHANISMS, admin);
             printStatus("Added %s.".formatted(name));
-            loginObstacle(name).ifPresent(reason -> printNotice("moldau: " + reason));
         }
     }
 

@@ -1,5 +1,7 @@
 package io.moldau.cli.common;
 
+import java.util.Optional;
+
 /// A command failure that the user can act on. The message is printed as one line.
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -13,6 +15,13 @@ public final class CliException extends RuntimeException {
 
     public static CliException failure(String message) {
         return new CliException(ExitStatus.FAILURE, message);
+    }
+
+    /// Throws a usage error if there is a problem.
+    public static void rejectUsage(Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw usage(problem.get());
+        }
     }
 
     public static CliException usage(String message) {

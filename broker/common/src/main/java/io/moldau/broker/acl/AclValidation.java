@@ -27,6 +27,11 @@ public final class AclValidation {
                 .or(() -> patternProblem(acl.pattern()));
     }
 
+    /// Like [#problem], and also finds the misspelled names that Kafka's requests can store.
+    public static Optional<String> storedProblem(AclBinding acl) {
+        return NameSpelling.aclProblem(acl).or(() -> problem(acl));
+    }
+
     private static Optional<String> hostProblem(String host) {
         return HostPattern.isValid(host)
                 ? Optional.empty()

@@ -186,7 +186,7 @@ class ApplyCommandTest {
                     """
                     {'name': 'a', 'acl': []}                                     | There is no field 'acl'
                     {'name': 'a'}, {'name': 'User:a'}                            | listed twice
-                    {'name': 'user:a'}                                           | Write NAME or User:NAME
+                    {'name': 'user:a'}                                           | Write 'a'
                     {'name': 'a '}                                               | ends with a space
                     {'name': 'a', 'acls': [{'topic': 't*', 'operations': ['All']}]} | is a pattern
                     {'name': 'a', 'name': 'b'}                                   | Duplicate field 'name'

@@ -67,9 +67,10 @@ class UsersCommandTest {
     }
 
     @Test
-    void warnsOfANameThatCannotLogIn() {
+    void rejectsANameThatCannotLogIn() {
         assertThat(run("users add zoë --password-file " + password).text())
-                .contains("Added zoë.", "cannot log in, because SCRAM accepts only ASCII");
+                .contains("could not log in, because SCRAM accepts only ASCII")
+                .doesNotContain("Added");
     }
 
     @Test

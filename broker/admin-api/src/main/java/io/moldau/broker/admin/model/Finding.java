@@ -33,6 +33,7 @@ public record Finding(
         CLIENT_PORTS,
         CLUSTER_PORT,
         ADMIN_PORT,
+        ACLS,
         DESCRIPTORS,
         STORAGE,
         SYNCS,

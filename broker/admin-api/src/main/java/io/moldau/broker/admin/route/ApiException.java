@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.route;
 
 import io.moldau.broker.admin.model.ApiError;
+import java.util.Optional;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -32,6 +33,13 @@ public final class ApiException extends RuntimeException {
         var exception = new ApiException(429, ApiError.TOO_MANY_REQUESTS, message);
         exception.retryAfterS = retryAfterS;
         return exception;
+    }
+
+    /// Rejects the request if there is a problem.
+    public static void rejectInvalid(Optional<String> problem) {
+        if (problem.isPresent()) {
+            throw invalid(problem.get());
+        }
     }
 
     public static ApiException invalid(String message) {

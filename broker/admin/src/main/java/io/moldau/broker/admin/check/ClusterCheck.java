@@ -65,6 +65,7 @@ public record ClusterCheck(ApiCall call, QuorumStatus quorum, BrokerConfig confi
         findings.add(placement.voters());
         findings.addAll(placement.racks());
         findings.addAll(backups(call.image()));
+        findings.addAll(DenyAclCheck.run(call.image(), config.authorizerPlugin().isPresent()));
         addProblems(findings);
         addNodes(findings);
         return findings;

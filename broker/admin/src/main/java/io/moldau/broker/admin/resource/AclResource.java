@@ -2,6 +2,7 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.acl.AuthorizationRequest;
 import io.moldau.broker.acl.AuthorizationResult;
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.acl.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.NodeQueries;
@@ -111,9 +112,11 @@ record AclResource(Function<AuthorizationRequest, AuthorizationResult> explainer
     }
 
     private static void create(ApiCall call, AclEntry acl) {
+        var binding = binding(acl);
+        ApiException.rejectInvalid(NameSpelling.aclProblem(binding));
         var create =
                 new CreateAclsRequestData()
-                        .setCreations(List.of(CreateAclsRequest.aclCreation(binding(acl))));
+                        .setCreations(List.of(CreateAclsRequest.aclCreation(binding)));
         var result = call.send(create, VERSION, CreateAclsResponseData.class).results().getFirst();
         ApiException.check(result.errorCode(), result.errorMessage());
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.resource;
 
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.AccessModel.AlterQuotaRequest;
 import io.moldau.broker.admin.model.AccessModel.Quota;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
@@ -59,6 +61,19 @@ final class QuotaResource {
     }
 
     private static void alter(ApiCall call, AlterQuotaRequest request) {
+        if (!request.set().isEmpty()) {
+            ApiException.rejectInvalid(
+                    named(request.user())
+                            .flatMap(NameSpelling::userProblem)
+                            .or(() ->
+                                    named(request.clientId())
+                                            .flatMap(id ->
+                                                    NameSpelling.blanksProblem("client id", id)))
+                            .or(() ->
+                                    named(request.ip())
+                                            .flatMap(ip ->
+                                                    NameSpelling.blanksProblem("IP address", ip))));
+        }
         var entry = new EntryData();
         addComponent(entry, ClientQuotaEntity.USER, request.user());
         addComponent(entry, ClientQuotaEntity.CLIENT_ID, request.clientId());
@@ -69,6 +84,11 @@ final class QuotaResource {
         var alter = new AlterClientQuotasRequestData().setEntries(List.of(entry));
         var result = call.send(alter, 1, AlterClientQuotasResponseData.class).entries().getFirst();
         ApiException.check(result.errorCode(), result.errorMessage());
+    }
+
+    /// An empty name selects the default quota.
+    private static Optional<String> named(@Nullable String name) {
+        return Optional.ofNullable(name).filter(text -> !text.isEmpty());
     }
 
     private static void addComponent(EntryData entry, String type, @Nullable String name) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.admin.resource;
 
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.AccessModel.UserRequest;
@@ -48,6 +49,9 @@ final class UserResource {
     private static void setPassword(ApiCall call, SetPasswordRequest request) {
         if (request.password().isEmpty()) {
             throw ApiException.invalid("The password must not be empty.");
+        }
+        if (call.image().user(request.user()) == null) {
+            ApiException.rejectInvalid(NameSpelling.scramUserProblem(request.user()));
         }
         var user = request.keepMechanisms() ? call.image().user(request.user()) : null;
         for (var mechanism : user == null ? MECHANISMS : user.credentials().keySet()) {
