@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.streams.StreamsTestMember;
 import io.moldau.broker.app.TestNodes;
+import io.moldau.broker.metrics.LabelKind;
 import io.moldau.env.Clock;
 import io.moldau.testing.GeneratedSection;
 import java.nio.file.Files;
@@ -114,6 +115,11 @@ class MetricsDocumentTest {
             var scrape = node.metrics();
 
             // then
+            assertThat(families(scrape).values())
+                    .flatMap(Family::labels)
+                    .filteredOn(label -> LabelKind.declared(label.toString()).isEmpty())
+                    .as("labels that LabelKind must declare, as harmless or as a name")
+                    .isEmpty();
             var rows =
                     families(scrape).values().stream()
                             .filter(family -> !family.name().startsWith(LINUX_ONLY))

@@ -46,9 +46,6 @@ class ReleasedInterfaceIT {
     private static final int EXIT_CHECK_FAILED = 13;
     private static final String PASSWORD = "password-of-alice";
 
-    /// The routes are requested without credentials from a node with an authorizer.
-    private static final String OPEN_PAGES = "admin.diagnostics.login.required=false\n";
-
     private static final List<String> QUERIES =
             List.of(
                     "topics list",
@@ -225,9 +222,6 @@ class ReleasedInterfaceIT {
                 Files.writeString(
                         home.resolve("node.properties"),
                         settings(home.resolve("data"), port, saslPort, adminPort)
-                                + (version == Version.CURRENT || hasLevel14(release)
-                                        ? OPEN_PAGES
-                                        : "")
                                 + (hasLevel14(release) ? storeSettings(home) : "")
                                 + (release == Release.LEVEL_19 ? registrySettings() : ""));
         var passwordFile = Files.writeString(home.resolve("password"), PASSWORD);
@@ -243,9 +237,7 @@ class ReleasedInterfaceIT {
             node.awaitServing();
             createState(probe, node.bootstrap(), passwordFile);
             sendDeniedRequest(saslPort);
-            if (hasLevel14(release)) {
-                probe.run("users add operator --password-file " + passwordFile);
-            }
+            probe.run("users add operator --password-file " + passwordFile);
             queryWithClientsConnected(release, probe, node.bootstrap());
             if (hasLevel14(release)) {
                 runCommandsOfLevel14(probe, settings);
@@ -376,7 +368,7 @@ class ReleasedInterfaceIT {
 
             QUERIES.forEach(probe::query);
             for (var route : ROUTES) {
-                probe.request(route);
+                probe.requestAs("operator", PASSWORD, route);
             }
             if (hasLevel14(release)) {
                 for (var route : ROUTES_OF_LEVEL_14) {
@@ -415,7 +407,7 @@ class ReleasedInterfaceIT {
         probe.run("remote strays");
         probe.run("remote take-over --dry-run");
         probe.runOffline("remote list --config " + settings);
-        probe.request("/metrics"); // Now with those of backups.
+        probe.requestAs("operator", PASSWORD, "/metrics"); // Now with those of backups.
         probe.runFailingCheck("cluster check", EXIT_CHECK_FAILED);
         probe.run("nodes check-removal --keep 127.0.0.1");
         probe.run("nodes check-restart");

@@ -22,7 +22,8 @@ public record Route(
     enum Access {
         /// Every client. The handler must filter names with [AdminRequest#names].
         PUBLIC,
-        /// Every client, unless [RouteSecurity#protectsMetrics].
+        /// Every client, unless [RouteSecurity#protectsMetrics]. The handler must filter names with
+        /// [AdminRequest#names].
         METRICS,
         /// Every client, unless [RouteSecurity#protectsDiagnostics].
         DIAGNOSTIC,
@@ -80,7 +81,7 @@ public record Route(
 
     /// Whether a listener without an authorizer serves it to anonymous clients on other machines.
     boolean allowsRemoteAnonymous(RouteSecurity security) {
-        return !security.protectsNames()
+        return !security.hasAuthorizer()
                 && (access == Access.API
                         || (access == Access.DIAGNOSTIC && requiresLogin(security)));
     }
@@ -90,8 +91,9 @@ public record Route(
         if (access == Access.API) {
             return "";
         }
-        return " This route needs the login of the admin API: send credentials, use the moldau command of the node's version, or set admin.%s.login.required=false on the node."
-                .formatted(access == Access.METRICS ? "metrics" : "diagnostics");
+        return access == Access.METRICS
+                ? " This route needs the login of the admin API: send credentials, or set admin.metrics.login.required=false on the node."
+                : " This route needs the login of the admin API: send credentials, or use the moldau command of the node's version.";
     }
 
     AdminResponse handle(AdminRequest request) {

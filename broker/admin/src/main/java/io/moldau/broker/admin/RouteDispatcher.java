@@ -80,18 +80,29 @@ public final class RouteDispatcher {
         }
         checkMethod(exchange);
         var accept = exchange.headers().get("Accept");
-        if (!requiresLogin) {
-            var names = security.protectsNames() ? optionalLogin(exchange) : NameFilter.SHOW_ALL;
-            return handle(route, request(match, uri, accept, names));
+        if (!requiresLogin && !security.protectsDiagnostics()) {
+            return handle(route, request(match, uri, accept, NameFilter.SHOW_ALL));
         }
-        Caller caller;
+        boolean isScrape = route.access() == Route.Access.METRICS;
+        if (!requiresLogin && !isScrape) {
+            return handle(route, request(match, uri, accept, optionalLogin(exchange)));
+        }
+        var peer = HttpPeer.of(exchange);
+        Optional<Caller> caller;
         try {
-            caller = security.authenticate(HttpPeer.of(exchange));
+            caller = isScrape ? security.authenticateScraper(peer) : Optional.empty();
+            if (requiresLogin && caller.isEmpty()) {
+                caller = Optional.of(security.authenticate(peer));
+            }
         } catch (ApiException rejected) {
-            return AdminResponse.rejection(rejected, route.loginAdvice())
+            return AdminResponse.rejection(rejected, requiresLogin ? route.loginAdvice() : "")
                     .withHeader(PageFormats.NODE_HEADER, Integer.toString(nodeId));
         }
-        return handleAs(caller, match, uri, accept);
+        if (requiresLogin) {
+            return handleAs(caller.orElseThrow(), match, uri, accept);
+        }
+        var names = caller.<NameFilter>map(security::callOf).orElse(NameFilter.HIDE_ALL);
+        return handle(route, request(match, uri, accept, names));
     }
 
     private AdminResponse dispatch(Caller caller, String target) {

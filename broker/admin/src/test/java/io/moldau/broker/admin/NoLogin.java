@@ -4,9 +4,10 @@ import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.ApiException;
+import java.util.Optional;
 
 /// A node on which no client can authenticate.
-record NoLogin(boolean protectsDiagnostics, boolean protectsNames, boolean protectsMetrics)
+record NoLogin(boolean protectsDiagnostics, boolean hasAuthorizer, boolean protectsMetrics)
         implements RouteSecurity {
     static final NoLogin UNPROTECTED = new NoLogin(false, false);
 
@@ -22,6 +23,11 @@ record NoLogin(boolean protectsDiagnostics, boolean protectsNames, boolean prote
     @Override
     public Caller authenticate(HttpPeer peer) {
         throw new ApiException(401, "AUTHENTICATION_REQUIRED", "Authentication is required.");
+    }
+
+    @Override
+    public Optional<Caller> authenticateScraper(HttpPeer peer) {
+        return Optional.empty();
     }
 
     @Override

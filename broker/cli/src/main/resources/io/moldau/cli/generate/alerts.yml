@@ -9,6 +9,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is down or cannot be scraped"
 
+      # Excludes nodes without listeners, which can verify no login.
+      - alert: MoldauMetricsHidden
+        expr: moldau_metrics_hidden_series > 0 and on (job, instance) kafka_server_socket_server_metrics_connection_count
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} hides {{ $value }} series, so alerts on groups and links cannot fire: give the scraper a login with Describe on the cluster"
+
       - alert: MoldauNoController
         expr: (sum(kafka_controller_kafkacontroller_activecontrollercount) or vector(0)) != 1
         for: 1m
@@ -24,11 +32,15 @@ groups:
           summary: "{{ $value }} partitions are offline: they have no leader and cannot be written or read"
 
       - alert: MoldauTooFewInSync
-        expr: sum by (topic) (kafka_cluster_partition_underminisr) > 0
+        # The second clause is for a scraper that may not see the topics.
+        expr: >
+          sum by (topic) (kafka_cluster_partition_underminisr) > 0
+          or sum(kafka_server_replicamanager_underminisrpartitioncount) > 0
+          unless on () kafka_cluster_partition_underminisr > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.topic }}: partitions are under min ISR; produce requests with acks=all are rejected"
+          summary: "{{ with $labels.topic }}{{ . }}: {{ end }}partitions are under min ISR; produce requests with acks=all are rejected"
 
       - alert: MoldauUnderReplicated
         expr: sum(kafka_server_replicamanager_underreplicatedpartitions) > 0

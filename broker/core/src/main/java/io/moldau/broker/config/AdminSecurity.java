@@ -119,10 +119,4 @@ public record AdminSecurity(List<ListenerSpec> loginListeners, Optional<Listener
                                 id != config.nodeId()
                                         && CommonSettings.requiresCertificate(id, image));
     }
-
-    /// Whether the diagnostic pages need the login of the admin API.
-    public static boolean protectsDiagnostics(BrokerConfig config, ClusterImage image) {
-        return config.getBoolean(ClusterSettings.ADMIN_DIAGNOSTICS_LOGIN_REQUIRED)
-                && isLoginRequired(config, image);
-    }
 }

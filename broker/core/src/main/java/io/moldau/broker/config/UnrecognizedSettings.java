@@ -89,6 +89,10 @@ final class UnrecognizedSettings {
         if (key.startsWith("zookeeper.")) {
             return Optional.of("is not needed: the metadata quorum is built in");
         }
+        if (key.equals("admin.diagnostics.login.required")) {
+            return Optional.of(
+                    "was removed and has no effect: if the cluster has authentication, the diagnostic pages always need a login; delete the setting, and send credentials");
+        }
         String advice = key.startsWith("password.encoder.") ? "" : OBSOLETE.get(key);
         if (advice != null) {
             return Optional.of(

@@ -24,6 +24,7 @@ class UnrecognizedSettingsTest {
                 "inter.broker.protocol.version=3.7 | is obsolete and has no effect: nodes negotiate"
                         + " the version automatically.",
                 "port=9093                 | is obsolete and has no effect: set listeners instead.",
+                "admin.diagnostics.login.required=false | was removed and has no effect: if the cluster has authentication",
                 "num.partition=3           | did you mean num.partitions?",
                 "log.roll.horus=3          | did you mean log.roll.hours?",
                 "autocreate.topics.enable=true | did you mean auto.create.topics.enable?",

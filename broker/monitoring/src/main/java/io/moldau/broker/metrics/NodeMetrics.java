@@ -60,5 +60,9 @@ public final class NodeMetrics {
             source.collect(sink, seriesLimit, nowNanos);
         }
         seriesLimit.report(sink);
+        sink.gauge(
+                ScrapeFilter.HIDDEN_SERIES,
+                "Series omitted from this scrape because its client has no login or may not describe what they name",
+                0);
     }
 }

@@ -41,6 +41,7 @@ import io.moldau.broker.partition.GroupLagCalculator;
 import io.moldau.broker.traffic.TrafficHistory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 final class AdminApi implements RouteSecurity {
     /// Short, because without a controller the metadata also lists the dead nodes as running.
     private static final Duration RECONNECT_TIMEOUT = Duration.ofMillis(500);
+
+    /// A scraper sends its password with every request. A change of the password ends this time.
+    private static final long SCRAPE_VERIFICATION_LIFETIME_MS = 60_000;
 
     private final NodeContext node;
     private final ClusterMembership membership;
@@ -76,6 +80,7 @@ final class AdminApi implements RouteSecurity {
     private final Object routesLock = new Object();
 
     private @Nullable RouteDispatcher routes;
+    private @Nullable Authenticator scrapeAuthenticator;
 
     AdminApi(
             ClusterMembership membership,
@@ -170,13 +175,12 @@ final class AdminApi implements RouteSecurity {
 
     @Override
     public boolean protectsDiagnostics() {
-        return AdminSecurity.protectsDiagnostics(node.settings().current(), node.quorum().image());
+        return AdminSecurity.isLoginRequired(node.settings().current(), node.quorum().image());
     }
 
     @Override
-    public boolean protectsNames() {
-        return node.config().getBoolean(ClusterSettings.ADMIN_DIAGNOSTICS_LOGIN_REQUIRED)
-                && AdminSecurity.hasAuthorizer(node.config(), node.quorum().image());
+    public boolean hasAuthorizer() {
+        return AdminSecurity.hasAuthorizer(node.config(), node.quorum().image());
     }
 
     @Override
@@ -196,28 +200,46 @@ final class AdminApi implements RouteSecurity {
     }
 
     @Override
+    public Optional<Caller> authenticateScraper(HttpPeer peer) {
+        return scrapeAuthenticator().authenticateIfOffered(peer);
+    }
+
+    @Override
     public ApiCall callOf(Caller caller) {
         return new ApiCall(caller, cluster(), node.quorum().image());
     }
 
     private synchronized Authenticator authenticator() {
         if (authenticator == null) {
-            var policy =
-                    new AdminLoginPolicy(
-                            node,
-                            security.authentication(),
-                            AdminSecurity.of(node.config()),
-                            security.auditor(),
-                            LoginPolicy.Service.ADMIN_API,
-                            node.config().getBoolean(NetworkSettings.ADMIN_REMOTE_INSECURE),
-                            0);
-            var nodeName =
-                    Integer.toHexString(node.quorum().image().clusterId().hashCode())
-                            + "-"
-                            + node.nodeId();
-            authenticator = new Authenticator(policy, nodeName, node.clock());
+            authenticator = newAuthenticator(0);
         }
         return authenticator;
+    }
+
+    private Authenticator scrapeAuthenticator() {
+        synchronized (routesLock) {
+            if (scrapeAuthenticator == null) {
+                scrapeAuthenticator = newAuthenticator(SCRAPE_VERIFICATION_LIFETIME_MS);
+            }
+            return scrapeAuthenticator;
+        }
+    }
+
+    private Authenticator newAuthenticator(long verificationLifetimeMs) {
+        var policy =
+                new AdminLoginPolicy(
+                        node,
+                        security.authentication(),
+                        AdminSecurity.of(node.config()),
+                        security.auditor(),
+                        LoginPolicy.Service.ADMIN_API,
+                        node.config().getBoolean(NetworkSettings.ADMIN_REMOTE_INSECURE),
+                        verificationLifetimeMs);
+        var nodeName =
+                Integer.toHexString(node.quorum().image().clusterId().hashCode())
+                        + "-"
+                        + node.nodeId();
+        return new Authenticator(policy, nodeName, node.clock());
     }
 
     private synchronized NodeClient cluster() {

@@ -70,7 +70,6 @@ class SecretNamesTest {
     static void start() throws Exception {
         var settings = new HashMap<>(TestNodes.SECURED);
         settings.putAll(RegistryTestClient.ENABLED);
-        settings.put("admin.metrics.login.required", "true");
         settings.put("topic.trash.retention.ms", "86400000");
         settings.put("offsets.retention.check.interval.ms", "200");
         // Otherwise the internal topics fill the lists of /safe-to-stop.
@@ -299,6 +298,8 @@ class SecretNamesTest {
 
         assertThat(hidden)
                 .filteredOn(sample -> !missing.contains(sample))
+                // It ignores the names in the request, and differs with every scrape.
+                .filteredOn(sample -> !sample.route().equals("GET /metrics"))
                 .isNotEmpty()
                 .allSatisfy(sample -> {
                     var expected = textOf(missing.get(hidden.indexOf(sample)).send(guest));
@@ -419,31 +420,27 @@ class SecretNamesTest {
     }
 
     @Test
-    void metricsAreOpenByDefault() throws IOException {
-        try (var other = TestNodes.withApi(directory.resolve("default"), 1, TestNodes.SECURED)) {
-            assertThat(get(other.api(1), "/metrics")).startsWith("200");
-            try (var root = connect(other, "root");
-                    var guest = connect(other, "guest")) {
-                assertThat(read(root, "/metrics")).startsWith("200");
-                assertThat(read(guest, "/metrics")).startsWith("403");
-            }
-            assertThat(get(other.api(1), "/admins"))
-                    .startsWith("401")
-                    .contains("admin.diagnostics.login.required=false");
+    void aKafkaListenerServesTheMetricsOnlyWithDescribeOnTheCluster() throws IOException {
+        try (var rootClient = connect(nodes, "root");
+                var guestClient = connect(nodes, "guest")) {
+            assertThat(read(rootClient, "/metrics")).startsWith("200").contains(TOPIC);
+            assertThat(read(guestClient, "/metrics")).startsWith("403");
         }
     }
 
     @Test
-    void aSettingOpensThePagesOnTheAdminEndpointOnly() throws IOException {
+    void aSettingClosesTheMetricsButNoneOpensThePages() {
         var settings = new HashMap<>(TestNodes.SECURED);
+        settings.put("admin.metrics.login.required", "true");
         settings.put("admin.diagnostics.login.required", "false");
-        try (var other = TestNodes.withApi(directory.resolve("open"), 1, settings);
-                var client = connect(other, "guest")) {
-            other.api(1).withPassword("root", PASSWORD).createTopic(TOPIC, 1, 1, Map.of());
+        try (var other = TestNodes.withApi(directory.resolve("closed"), 1, settings)) {
+            var anonymous = other.api(1);
 
-            assertThat(get(other.api(1), "/admins")).isEqualTo("200 root\n");
-            assertThat(get(other.api(1), "/safe-to-stop")).contains(TOPIC);
-            assertThat(read(client, "/admins")).startsWith("404");
+            assertThat(get(anonymous, "/admins")).startsWith("401");
+            assertThat(get(anonymous, "/metrics")).startsWith("401");
+            assertThat(get(anonymous.withPassword("guest", PASSWORD), "/metrics"))
+                    .startsWith("403");
+            assertThat(get(anonymous.withPassword("root", PASSWORD), "/metrics")).startsWith("200");
         }
     }
 }

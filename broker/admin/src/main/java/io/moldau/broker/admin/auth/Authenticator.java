@@ -116,6 +116,20 @@ public final class Authenticator {
         return new Caller(identity.principal(), identity.listener(), peer.address());
     }
 
+    /// Returns the user of a request that may also be anonymous: empty if it has no credentials, or
+    /// if no listener of this node verifies any, as on a controller.
+    public Optional<Caller> authenticateIfOffered(HttpPeer peer) {
+        boolean isOffered =
+                (peer.hasCertificate() && certificateListener().isPresent())
+                        || (!peer.header("Authorization").isEmpty()
+                                && !verifier.schemes(peer).isEmpty());
+        if (!isOffered) {
+            return Optional.empty();
+        }
+        checkConnection(peer);
+        return Optional.of(authenticate(peer, false));
+    }
+
     /// Adds the challenges to the response, and returns its error. The console gets status 403,
     /// because 401 would make the browser discard the password of a proxy.
     private ApiException challenge(HttpPeer peer, String code, String message) {

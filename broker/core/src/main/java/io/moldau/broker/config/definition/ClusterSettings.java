@@ -224,16 +224,11 @@ public final class ClusterSettings {
             optionalString(
                     "admin.listener.name",
                     "The listeners whose mechanisms and principal builders authenticate the users of the admin API, separated by commas and tried in that order. The default is the first listener with SASL_SSL, or else with SASL_PLAINTEXT, SSL or PLAINTEXT.");
-    public static final Setting ADMIN_DIAGNOSTICS_LOGIN_REQUIRED =
-            ofBoolean(
-                    "admin.diagnostics.login.required",
-                    true,
-                    "If the admin API requires a login, the diagnostic pages of the admin endpoint need that login and its permissions. In a cluster with an authorizer, the probes also name topics and directories only to authorized users. If false, both are served as in a cluster without authentication.");
     public static final Setting ADMIN_METRICS_LOGIN_REQUIRED =
             ofBoolean(
                     "admin.metrics.login.required",
                     false,
-                    "Whether /metrics, which names topics and groups, needs the login of the admin API and DESCRIBE on the cluster. In a cluster without authentication, only the node's machine can then read it.");
+                    "Whether all of /metrics needs the login of the admin API and DESCRIBE on the cluster. In a cluster without authentication, only the node's machine can then read it. If false, a cluster with authentication requires a login only for the series that name a topic, a group, a link or a client.");
     public static final Setting ADMIN_SESSION_TIMEOUT_MS =
             ofLong(
                             "admin.session.timeout.ms",
@@ -291,7 +286,6 @@ public final class ClusterSettings {
                     ADMIN_ALLOWED_HOSTS,
                     ADMIN_TLS,
                     ADMIN_LISTENER_NAME,
-                    ADMIN_DIAGNOSTICS_LOGIN_REQUIRED,
                     ADMIN_METRICS_LOGIN_REQUIRED,
                     ADMIN_SESSION_TIMEOUT_MS);
 

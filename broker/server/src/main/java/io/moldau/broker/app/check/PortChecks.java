@@ -11,7 +11,6 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterSecret;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.definition.AccessSettings;
-import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.internode.PeerProtectionPolicy;
@@ -123,16 +122,6 @@ public record PortChecks(BrokerConfig config, ClusterImage image) {
                                             ? ""
                                             : ", and anyone can read the metrics and the names of topics"),
                     "Add a listener with authentication, whose users the admin API then requires.");
-        }
-        if (!isLocal && !AdminSecurity.protectsDiagnostics(config, image)) {
-            return ADMIN_PORT.warning(
-                    "The admin endpoint serves diagnostic pages to anyone.",
-                    "Set admin.diagnostics.login.required=true, or bind admin.listen to 127.0.0.1.");
-        }
-        if (!isLocal && !config.getBoolean(ClusterSettings.ADMIN_METRICS_LOGIN_REQUIRED)) {
-            return ADMIN_PORT.warning(
-                    "The admin endpoint serves metrics, which name topics and groups, to anyone.",
-                    "Set admin.metrics.login.required=true, or bind admin.listen to 127.0.0.1.");
         }
         return ADMIN_PORT.ok("The admin API requires a login.");
     }

@@ -261,7 +261,7 @@ class ApiLoginTest {
             for (var open : List.of("/livez", "/readyz", "/metrics")) {
                 assertThat(anonymous.send("GET", open, "").status()).as(open).isEqualTo(200);
             }
-            assertThat(anonymous.send("GET", "/safe-to-stop", "").body()).contains("orders");
+            assertThat(anonymous.send("GET", "/safe-to-stop", "").body()).doesNotContain("orders");
             for (var command : List.of("clients", "topics explain orders", "cluster health")) {
                 CommandResult.of(command + " -b " + nodes.bootstrap()).assertSuccess();
             }

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
+import io.moldau.broker.client.ClusterClient;
 import io.moldau.env.Clock;
+import io.moldau.proto.admin.PageRequest;
+import io.moldau.proto.admin.PageResponse;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -27,6 +31,8 @@ import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -94,6 +100,21 @@ class StreamsHandlersTest {
                 .get();
     }
 
+    /// With an authorizer, the admin endpoint names no group to an anonymous client.
+    private static List<String> metrics() throws IOException {
+        var page = PageRequest.newBuilder().setTarget("/metrics").build();
+        var request = new EnvelopeRequestData().setRequestData(ByteBuffer.wrap(page.toByteArray()));
+        try (var client = new ClusterClient(node.clients().settings())) {
+            var response =
+                    (EnvelopeResponseData) client.sendUnadvertised(client.anyBroker(), request);
+            return PageResponse.parseFrom(response.responseData())
+                    .getBody()
+                    .toStringUtf8()
+                    .lines()
+                    .toList();
+        }
+    }
+
     private static StreamsTestMember member(String group, String id) throws IOException {
         return new StreamsTestMember(node.bootstrap(), group, id, "orders");
     }
@@ -108,7 +129,7 @@ class StreamsHandlersTest {
             assertThat(denied.heartbeatIntervalMs()).isEqualTo(5_000);
             assertThat(node.commands().output("groups", "describe", "guarded"))
                     .containsPattern("guarded-changelog +changelog +0 +-");
-            assertThat(node.metrics())
+            assertThat(metrics())
                     .contains("moldau_streams_group_ready{consumergroup=\"guarded\"} 0.0");
 
             allow(AclOperation.ALL, ResourceType.TOPIC, "guarded-changelog");
@@ -287,7 +308,7 @@ class StreamsHandlersTest {
                     .containsPattern("0_1 +owner +added +warming up +6");
             assertThat(node.commands().output("groups", "describe", "growing", "--format", "json"))
                     .contains("\"pendingMoves\"", "\"warmup\"");
-            assertThat(node.metrics())
+            assertThat(metrics())
                     .contains("moldau_streams_group_warmup_lag{consumergroup=\"growing\"} 6.0");
 
             added.reportLag(5);

@@ -83,11 +83,8 @@ class PortChecksTest {
     @ParameterizedTest
     @CsvSource({
         "admin.listen=127.0.0.1:9644, WARNING, without a login",
-        "admin.listen=:9644 admin.diagnostics.login.required=false "
-                + SASL
-                + ", WARNING, diagnostic pages",
-        "admin.listen=:9644 " + SASL + ", WARNING, metrics",
-        "admin.listen=:9644 " + ACLS + ", WARNING, metrics",
+        "admin.listen=:9644 " + SASL + ", OK, requires a login",
+        "admin.listen=:9644 " + ACLS + ", OK, requires a login",
         "admin.listen=:9644 admin.metrics.login.required=true " + ACLS + ", OK, requires a login",
         "admin.listen=:9644 admin.remote.insecure=true, FAILED, anyone",
         "admin.listen=none, OK, no admin endpoint"
