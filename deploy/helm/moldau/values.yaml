@@ -1,5 +1,5 @@
-# docs/operate/kubernetes.md and kubernetes-configure.md in Moldau's repository explain these values. The chart creates no
-# secret: every value that ends in "secret" names an existing one in the release's namespace.
+# docs/operate/kubernetes.md and kubernetes-configure.md in Moldau's repository explain these values. Every value that
+# ends in "secret" names an existing one in the release's namespace.
 
 # The name of the StatefulSet and the prefix of all other names; by default the release's name, in a subchart with -moldau.
 # It cannot be changed.
@@ -130,7 +130,8 @@ monitoring:
   interval: 15s
   # The labels by which Prometheus selects both, such as `release: kube-prometheus-stack`.
   labels: {}
-  # Its keys username and password are the PodMonitor's login, for admin.metrics.login.required in settings.
+  # Its keys username and password are the PodMonitor's login: a user with Describe on the cluster. By default, with
+  # auth.adminSecret and tls.secret, the chart creates both and enables admin.tls. Set it with Argo CD or `helm template`.
   loginSecret: ""
   # A ConfigMap for Grafana's dashboard sidecar. One dashboard shows all releases.
   dashboard: false

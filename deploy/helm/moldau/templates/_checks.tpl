@@ -45,6 +45,12 @@
 {{- fail (printf "users has the admin user %s, whose password is in auth.adminSecret and who needs no ACLs: remove it" .name) }}
 {{- end }}
 {{- end }}
+{{- $scraper := (include "moldau.scraperUser" . | fromYaml).name }}
+{{- range append ($v.users | default list) (dict "name" $v.auth.adminUser) }}
+{{- if and (include "moldau.scraperSecret" $) (eq (trimPrefix "User:" .name) $scraper) }}
+{{- fail (printf "the chart creates the user %s for the PodMonitor: choose another name, or set monitoring.loginSecret" $scraper) }}
+{{- end }}
+{{- end }}
 {{- range $v.topics }}
 {{- if gt (int .replicationFactor) $replicas }}
 {{- fail (printf "the topic %s has more replicas than there are nodes: lower its replicationFactor" .name) }}

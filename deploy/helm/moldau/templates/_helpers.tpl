@@ -25,6 +25,13 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ .Release.Namespace }}/{{ include "moldau.name" . }}
 {{- end }}
 
+{{- /* The relabelings of each endpoint of the PodMonitor. */}}
+{{- define "moldau.targetLabels" -}}
+- {targetLabel: job, replacement: {{ include "moldau.prometheusJob" . | quote }}}
+# A pod's address changes at each restart.
+- {targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+{{- end }}
+
 {{- /* A value as a string. Helm reads numbers as floats, which toString would print with an exponent. */}}
 {{- define "moldau.text" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
@@ -114,9 +121,28 @@ the start. A new host for a new pod must not, so the running value stays if look
 {{- $revision }}
 {{- end }}
 
+{{- /* Not empty if the chart enables admin.tls, so that the PodMonitor's password is encrypted. */}}
+{{- define "moldau.impliesAdminTls" -}}
+{{ if and .Values.monitoring.podMonitor .Values.auth.adminSecret .Values.tls.secret (not (hasKey (.Values.settings | default dict) "admin.tls")) }}true{{ end }}
+{{- end }}
+
 {{- /* HTTP or HTTPS, for the admin endpoint. */}}
 {{- define "moldau.adminScheme" -}}
-{{ get (.Values.settings | default dict) "admin.tls" | toString | lower | eq "true" | ternary "HTTPS" "HTTP" }}
+{{ include "moldau.impliesAdminTls" . | default (get (.Values.settings | default dict) "admin.tls") | toString | lower | eq "true" | ternary "HTTPS" "HTTP" }}
+{{- end }}
+
+{{- /* The secret that the chart generates for the PodMonitor. Empty if it needs none, or could not send it over TLS. */}}
+{{- define "moldau.scraperSecret" -}}
+{{- if and .Values.monitoring.podMonitor .Values.auth.adminSecret (not .Values.monitoring.loginSecret) (eq (include "moldau.adminScheme" .) "HTTPS") }}
+{{- include "moldau.name" . }}-metrics
+{{- end }}
+{{- end }}
+
+{{- /* The user of that secret, as an entry of `users`. */}}
+{{- define "moldau.scraperUser" -}}
+name: moldau-metrics
+passwordSecret: {{ include "moldau.scraperSecret" . }}
+acls: [{cluster: true, operations: [Describe]}]
 {{- end }}
 
 {{- /* An upgrade with --reuse-values lacks the defaults of values that its release did not have. */}}

@@ -62,6 +62,9 @@ a volume and a command are replaced whole.
 {{- if and (eq $scheme "HTTPS") (not $v.monitoring.podMonitor) }}
 {{- $annotations = merge $annotations (dict "prometheus.io/scheme" "https") }}
 {{- end }}
+{{- if include "moldau.impliesAdminTls" . }}
+{{- $_ := set $annotations "moldau/admin-tls" "true" }}
+{{- end }}
 {{- if $v.external.type }}
 {{- $_ := set $annotations "moldau/external-addresses" (include "moldau.externalRevision" .) }}
 {{- end -}}

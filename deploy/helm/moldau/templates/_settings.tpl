@@ -79,6 +79,9 @@ backup.retention.ms: {{ mul .retentionDays 86400000 | quote }}
 sasl.enabled.mechanisms: SCRAM-SHA-512,SCRAM-SHA-256
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 {{- end }}
+{{- if include "moldau.impliesAdminTls" . }}
+admin.tls: true
+{{- end }}
 {{- if .Values.rack.enabled }}
 broker.rack.required: true
 replica.selector.class: org.apache.kafka.common.replica.RackAwareReplicaSelector

@@ -1,8 +1,12 @@
-{{- if or .Values.topics .Values.users }}
+{{- $listed := .Values.users | default list }}
+{{- if include "moldau.scraperSecret" . }}
+{{- $listed = append $listed (include "moldau.scraperUser" . | fromYaml) }}
+{{- end }}
+{{- if or .Values.topics $listed }}
 {{- $name := include "moldau.name" . }}
 {{- $files := list (dict "configMap" (dict "name" (printf "%s-apply" $name))) }}
 {{- $users := list }}
-{{- range $index, $user := .Values.users }}
+{{- range $index, $user := $listed }}
 {{- /* A user without acls loses its ACLs, so that deleting the last one from the values revokes it. */}}
 {{- $entry := dict "name" .name "acls" (.acls | default list) }}
 {{- if .passwordSecret }}

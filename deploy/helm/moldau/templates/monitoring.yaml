@@ -21,15 +21,22 @@ spec:
         ca:
           secret: {name: {{ quote .Values.tls.secret }}, key: {{ quote .Values.tls.caKey }}}
       {{- end }}
-      {{- with $monitoring.loginSecret }}
+      {{- with $monitoring.loginSecret | default (include "moldau.scraperSecret" .) }}
       basicAuth:
         username: {name: {{ quote . }}, key: username}
         password: {name: {{ quote . }}, key: password}
       {{- end }}
       relabelings:
-        - {targetLabel: job, replacement: {{ include "moldau.prometheusJob" . | quote }}}
-        # A pod's address changes at each restart.
-        - {targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+        {{- include "moldau.targetLabels" . | nindent 8 }}
+    {{- if include "moldau.impliesAdminTls" . }}
+        - {action: keep, sourceLabels: [__meta_kubernetes_pod_annotation_moldau_admin_tls], regex: "true"}
+    # During the update that enables TLS, the pods without it are scraped without the password.
+    - port: admin
+      interval: {{ $monitoring.interval }}
+      relabelings:
+        {{- include "moldau.targetLabels" . | nindent 8 }}
+        - {action: drop, sourceLabels: [__meta_kubernetes_pod_annotation_moldau_admin_tls], regex: "true"}
+    {{- end }}
 {{- end }}
 {{- if $monitoring.rules }}
 {{- /* Several rules add up all nodes, so every metric is restricted to this release's job. */}}

@@ -90,6 +90,8 @@ class ChartPodsIT {
         // Argo CD runs this hook before the first installation, and before any secret exists.
         assertThat(pods.startJob(three, CHECK).awaitExit(0)).contains("not a scale-down");
         createSecrets();
+        var scraper = three.find("Secret", "moldau-metrics").path("stringData");
+        pods.putSecret("moldau-metrics", Map.of("password", scraper.path("password").asText()));
 
         var apply = pods.startJob(three, "moldau-apply");
         for (int ordinal = 0; ordinal < 3; ordinal++) {
@@ -99,7 +101,11 @@ class ChartPodsIT {
         assertThat(apply.awaitExit(0)).contains("Created the topic orders", "Added 3 ACLs");
 
         useTheClusterFromOutside();
-        tierAndBackUp();
+        tierAndBackUp(
+                "%s:%s@"
+                        .formatted(
+                                scraper.path("username").asText(),
+                                scraper.path("password").asText()));
         addAndRemoveANode(three);
 
         // The single replicas of the topic `wide` do not delay the hook, but a stopped node does.
@@ -170,14 +176,17 @@ class ChartPodsIT {
         assertThat(kcat("wrong", "-L -m 2").output()).contains("Authentication failed");
     }
 
-    private void tierAndBackUp() throws Exception {
+    private void tierAndBackUp(String scraperLogin) throws Exception {
         nodes.getFirst().exec("moldau configs set topic orders local.retention.ms=1000");
         await().atMost(Duration.ofMinutes(2))
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> {
                     var metrics = new StringBuilder();
                     for (var node : nodes) {
-                        metrics.append(node.get("admin", "/metrics").output());
+                        metrics.append(node.get("admin", "/metrics", scraperLogin).output());
+                        assertThat(node.get("admin", "/metrics").output())
+                                .contains("moldau_disk_full")
+                                .doesNotContain("orders");
                     }
                     assertThat(
                                     metrics.toString()

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Renders the chart without an API server.
 class HelmChartTest {
@@ -166,6 +167,51 @@ class HelmChartTest {
                 .doesNotContain("scheme: HTTP}");
     }
 
+    private String monitored(String values) throws Exception {
+        return helm.run(
+                        "template moldau --set image=moldau,auth.adminSecret=admin,monitoring.podMonitor=true,"
+                                + values,
+                        CHART)
+                .assertSuccess();
+    }
+
+    @Test
+    void thePodMonitorGetsALoginWithOneAclOverTls() throws Exception {
+        var rendered = monitored("tls.secret=tls");
+
+        assertThat(rendered)
+                .contains(
+                        "{name: KAFKA_ADMIN_TLS, value: \"true\"}",
+                        "moldau/admin-tls: \"true\"",
+                        "name: moldau-scraper-login",
+                        "password: {name: \"moldau-metrics\"")
+                .containsPattern("password: \"\\w{40}\"")
+                .containsOnlyOnce("basicAuth:")
+                .containsSubsequence(
+                        "scheme: https",
+                        "basicAuth:",
+                        "action: keep",
+                        "- port: admin",
+                        "action: drop")
+                .doesNotContain("scheme: HTTP}");
+        assertThat(rendered.replaceAll("\\s", ""))
+                .contains(
+                        "\"users\":[{\"acls\":[{\"cluster\":true,\"operations\":[\"Describe\"]}],\"name\":\"moldau-metrics\",\"passwordFile\":\"password-0\"}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tls.secret=", "tls.secret=tls,settings.admin\\.tls=false"})
+    void thePodMonitorSendsNoPasswordWithoutTls(String values) throws Exception {
+        assertThat(monitored(values)).doesNotContain("basicAuth", "moldau-metrics", "HTTPS");
+    }
+
+    @Test
+    void withALoginSecretTheChartGeneratesNone() throws Exception {
+        assertThat(monitored("tls.secret=tls,monitoring.loginSecret=own"))
+                .contains("password: {name: \"own\"")
+                .doesNotContain("kind: Secret", "moldau-metrics");
+    }
+
     @Test
     void withoutLookupEveryExternalHostIsInThePodTemplate() throws Exception {
         var values =
@@ -244,6 +290,7 @@ class HelmChartTest {
                     monitoring.loginSecret=a,settings.admin\\.tls=false     | a password needs TLS
                     auth.adminSecret=                                      | without authentication
                     users[0].name=admin                                    | has the admin user
+                    users[0].name=moldau-metrics                           | for the PodMonitor
                     topics[0].name=t,topics[0].replicationFactor=4         | more replicas than
                     objectStore.url=                                       | is tiered
                     tls.secret=                                            | open to anyone

@@ -175,6 +175,11 @@ final class ProcessPod {
 
     /// Requests a path from outside the pod, at the container port with that name.
     NetworkNamespace.Result get(String portName, String path) throws Exception {
+        return get(portName, path, "");
+    }
+
+    /// @param login `USER:PASSWORD@`, or empty
+    NetworkNamespace.Result get(String portName, String path, String login) throws Exception {
         var port =
                 container
                         .path("ports")
@@ -189,9 +194,10 @@ final class ProcessPod {
                 "--insecure", // Like the kubelet.
                 "--noproxy",
                 "*",
-                "%s://%s:%s%s"
+                "%s://%s%s:%s%s"
                         .formatted(
                                 container.at("/livenessProbe/httpGet/scheme").asText("HTTP"),
+                                login,
                                 address,
                                 port.path("containerPort"),
                                 path));
