@@ -159,7 +159,7 @@ class CommandsWithDeadNodeIT {
                         "topics create switched -p 3 -b $SOURCE",
                         "link create done --from $SOURCE --topics switched $B",
                         "link status done --wait $B",
-                        "link promote done $B")) {
+                        "link promote done --leave-source-open $B")) {
             run(line).assertSuccess();
         }
         backupId =

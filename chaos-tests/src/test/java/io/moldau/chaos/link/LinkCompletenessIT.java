@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LinkCompletenessIT {
-    private static final String PROMOTE = "link promote old --idle 0";
+    private static final String PROMOTE = "link promote old --leave-source-open --idle 0";
     private static final String FINISH = "link reverse old --finish";
     private static final String AUTHORIZER =
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -305,7 +305,7 @@ class LinkCompletenessIT {
         eventually().until(() -> moldau.committed(topic, topic) == 2);
         moldau.commit("later", topic, 1);
 
-        moldau.run("link promote old --idle 15");
+        moldau.run("link promote old --leave-source-open --idle 15");
 
         eventually().until(() -> moldau.committed("later", topic) == -1);
         assertThat(moldau.committed(topic, topic)).isEqualTo(2);

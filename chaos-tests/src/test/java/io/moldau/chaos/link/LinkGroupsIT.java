@@ -71,13 +71,14 @@ class LinkGroupsIT {
                     consumer.groupMetadata());
 
             // when
-            var output = moldau.run(1, "link promote pending --idle 0 --timeout 8");
+            var output =
+                    moldau.run(1, "link promote pending --leave-source-open --idle 0 --timeout 8");
 
             // then
             assertThat(output).contains("offsets in an open transaction in the source: pending");
             producer.commitTransaction();
         }
-        moldau.run("link promote pending --idle 0");
+        moldau.run("link promote pending --leave-source-open --idle 0");
         assertThat(moldau.committed("pending", "pending")).isEqualTo(3);
     }
 
@@ -86,7 +87,7 @@ class LinkGroupsIT {
         // given
         linkThreeRecords("stayed");
         kafka.commit("stayed", "stayed", 1);
-        moldau.run("link promote stayed --idle 0");
+        moldau.run("link promote stayed --leave-source-open --idle 0");
         kafka.commit("stayed", "stayed", 3);
 
         // when
@@ -104,7 +105,7 @@ class LinkGroupsIT {
         var partition = new TopicPartition("queue", 0);
         try (var admin = kafka.admin()) {
             admin.alterShareGroupOffsets("queue", Map.of(partition, 1L)).all().get();
-            moldau.run("link promote queue --idle 0");
+            moldau.run("link promote queue --leave-source-open --idle 0");
             moldau.run("link reverse queue");
 
             // when

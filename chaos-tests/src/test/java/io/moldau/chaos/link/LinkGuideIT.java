@@ -67,7 +67,7 @@ class LinkGuideIT {
                     run(text.replace("kafka1:9092", "127.0.0.1:" + saslPort), moldau);
                 }
                 if (text.startsWith("moldau link promote")) {
-                    assertThat(aclCount(kafka)).as("the ACL of --fence-source").isEqualTo(1);
+                    assertThat(aclCount(kafka)).as("the ACL of the fence").isEqualTo(1);
                     moldau.produce("orders", "b");
                 }
             }

@@ -107,7 +107,7 @@ class LinkMigrationIT {
         killOneNodeOfEach(1);
 
         // when
-        var pause = move("link promote old --timeout 120", moldau);
+        var pause = move("link promote old --leave-source-open --timeout 120", moldau);
 
         // then
         assertComplete(moldau);

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag(Tier.FULL)
 @Timeout(600)
 class LinkReportIT {
-    private static final String PROMOTE = "link promote old --idle 0 --topics orders";
+    private static final String PROMOTE =
+            "link promote old --leave-source-open --idle 0 --topics orders";
     private static final String LOGIN =
             "org.apache.kafka.common.security.plain.PlainLoginModule required ";
     private static final List<String> SETTINGS =
@@ -65,7 +66,7 @@ class LinkReportIT {
                                             + LOGIN
                                             + "username=\"link\" password=\"secret\";"));
             moldau.run(
-                    "link create old --from 127.0.0.1:%s --source-config %s"
+                    "link create old --allow-weaker-protection --from 127.0.0.1:%s --source-config %s"
                             .formatted(saslPorts.getFirst(), settings));
             moldau.run("link status old --wait");
 

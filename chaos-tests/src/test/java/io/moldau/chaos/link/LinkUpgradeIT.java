@@ -30,7 +30,7 @@ class LinkUpgradeIT {
             source.produce("orders", "a");
             moldau.run("link create old --from " + source.bootstrap());
             moldau.run("link status old --wait");
-            moldau.run("link promote old --idle 0");
+            moldau.run("link promote old --leave-source-open --idle 0");
             moldau.produce("orders", "b", "c");
             moldau.deleteRecords("orders", 2);
 

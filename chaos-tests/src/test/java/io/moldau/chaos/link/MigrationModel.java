@@ -273,7 +273,7 @@ final class MigrationModel {
     private Output attemptCutover(ModelApplication app, String options) {
         var selected = " --topics " + app.name + options;
         return app.phase == Phase.COPYING
-                ? attempt("promote", " --idle 0" + selected)
+                ? attempt("promote", " --leave-source-open --idle 0" + selected)
                 : attempt("reverse", " --finish" + selected);
     }
 

@@ -131,7 +131,7 @@ class SourceChangesIT {
             assertThat(to.values("truncated")).containsExactly("0=a", "1=lost");
             assertThat(to.values("recreated")).containsExactly("0=a", "1=b");
             assertThat(to.values("deleted")).containsExactly("0=a", "1=b");
-            assertThat(to.run(1, "link promote old"))
+            assertThat(to.run(1, "link promote old --leave-source-open"))
                     .contains("have failed: deleted, recreated, truncated");
             copyAgainAndPromote(to);
         }
@@ -213,7 +213,7 @@ class SourceChangesIT {
         try (var admin = to.admin()) {
             admin.deleteTopics(List.of("deleted", "recreated", "truncated")).all().get();
         }
-        assertThat(to.run("link promote old"))
+        assertThat(to.run("link promote old --leave-source-open"))
                 .contains("overtaken: the source deleted offsets 2 to 3");
         assertThat(to.values("truncated")).containsExactly("0=a", "1=x", "2=y");
         assertThat(to.values("recreated")).containsExactly("0=x", "1=y", "2=z");

@@ -57,7 +57,7 @@ class ZooKeeperSourceIT {
             moldau.awaitStatus("recreated: the topic was deleted");
 
             // when
-            moldau.run("link promote old --topics orders");
+            moldau.run("link promote old --leave-source-open --topics orders");
             long promotedOffset = moldau.committed("billing", "orders");
             moldau.run("link reverse old");
             transact(moldau, "b");

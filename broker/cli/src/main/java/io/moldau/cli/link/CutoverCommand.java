@@ -122,14 +122,20 @@ abstract class CutoverCommand extends NamedLinkCommand {
     @Command(
             name = "promote",
             description = {
-                "Wait until the source receives no more writes and all records are copied, copy the committed offsets once more, compare the clusters, and open the topics for writes. It completes for all topics or for none, even if this command is interrupted.",
-                "moldau link promote old --fence-source"
+                "Deny writes to the topics in the source with ACLs, wait until it receives no more writes and all records are copied, copy the committed offsets once more, compare the clusters, and open the topics for writes. It completes for all topics or for none, even if this command is interrupted.",
+                "moldau link promote old"
             })
     static final class Promote extends CutoverCommand {
         @Option(
                 names = "--fence-source",
-                description = "deny writes to the topics in the source, with ACLs")
+                description = "deny writes to the topics in the source (the default)")
         private boolean fenceSource;
+
+        @Option(
+                names = "--leave-source-open",
+                description =
+                        "do not deny writes in the source; records that it receives later are never copied")
+        private boolean leavesSourceOpen;
 
         @Option(
                 names = "--idle",
@@ -142,7 +148,8 @@ abstract class CutoverCommand extends NamedLinkCommand {
 
         @Option(
                 names = "--force",
-                description = "open the topics at once, without the source; records may be missing")
+                description =
+                        "open the topics at once, without the source, which stays open; records may be missing")
         private boolean force;
 
         @Override
@@ -150,6 +157,9 @@ abstract class CutoverCommand extends NamedLinkCommand {
             if (force && fenceSource) {
                 throw CliException.usage(
                         "--force does not contact the source, so it excludes --fence-source.");
+            }
+            if (leavesSourceOpen && fenceSource) {
+                throw CliException.usage("--leave-source-open excludes --fence-source.");
             }
             if (!force && !(idleSeconds >= 0 && idleSeconds * 1000 < timeoutMs())) {
                 throw CliException.usage("--idle must be at least 0 and less than --timeout.");
@@ -159,7 +169,8 @@ abstract class CutoverCommand extends NamedLinkCommand {
             var promote =
                     PromoteRequest.newBuilder()
                             .setTopics(topics())
-                            .setFenceSource(fenceSource)
+                            .setFenceSource(!force && !leavesSourceOpen)
+                            .setLeaveSourceOpen(leavesSourceOpen)
                             .setForce(force)
                             .addAllAccepted(accepted.subjects())
                             .addAllAcceptedNames(accepted.names())

@@ -4,12 +4,14 @@ import static io.moldau.broker.text.NameLists.summary;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LocalGroups;
 import io.moldau.broker.link.report.Comparisons;
 import io.moldau.broker.link.report.CopyDefects;
 import io.moldau.broker.link.source.TopicConfigs;
+import io.moldau.broker.link.sync.FenceCheck;
 import io.moldau.broker.text.ClientRegex;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Cutover;
@@ -74,7 +76,7 @@ record CutoverOperations(LinkContext link) {
                 topics,
                 Cutover.newBuilder()
                         .addAllTopics(names)
-                        .setFenceSource(request.getFenceSource())
+                        .setFenceSource(!request.getLeaveSourceOpen())
                         .addAllAccepted(known(request.getAcceptedList()))
                         .addAllAcceptedNames(request.getAcceptedNamesList())
                         .setIdleMs(request.getIdleMs()),
@@ -106,6 +108,8 @@ record CutoverOperations(LinkContext link) {
         if (!unknown.isEmpty()) {
             notices.add("It is unknown how much is missing in %s.".formatted(summary(unknown)));
         }
+        notices.add(
+                "The source is not fenced. Keep producers away from it, because what they write there is never copied.");
         notices.add("Records that the source took after the link's last fetch are missing.");
         notices.add(
                 "Committed offsets may be some seconds old, so consumers may receive records again.");
@@ -186,6 +190,11 @@ record CutoverOperations(LinkContext link) {
             throw new LinkException(
                     "--accept requires a higher feature level: %s."
                             .formatted(LinkContext.FINALIZE));
+        }
+        var current = link.requireLink();
+        // The quorum rejects the cutover of a paused link, and a second one, with a better reason.
+        if (cutover.getFenceSource() && !current.getPaused() && !current.hasCutover()) {
+            FenceCheck.run(new SourceConfig(link.name(), current.getSettings()), namesOf(topics));
         }
         cutover.setDeadlineMs(link.clock().wallMs() + Math.clamp(timeoutMs, 0, TIMEOUT_MS_MAX));
         link.apply(LinkChange.newBuilder().setBeginCutover(cutover));

@@ -35,14 +35,21 @@ class CutoverOperationsTest {
         return cluster.link.link().getCutover();
     }
 
+    private static PromoteRequest.Builder withoutFence() {
+        return PromoteRequest.newBuilder().setLeaveSourceOpen(true);
+    }
+
+    @Test
+    void aRequestWithoutOptionsBeginsNothingIfTheSourceCannotBeFenced() {
+        assertThatThrownBy(() -> operations.promote(PromoteRequest.getDefaultInstance()))
+                .hasMessageContaining("nothing was promoted");
+        assertThat(cluster.link.link().getCutoverId()).isZero();
+    }
+
     @Test
     void promotionOnlyBeginsACutoverOfTheTopicsThatMatchAsAWhole() throws LinkException {
         var response =
-                operations.promote(
-                        PromoteRequest.newBuilder()
-                                .setTopics("orders")
-                                .setTimeoutMs(5_000)
-                                .build());
+                operations.promote(withoutFence().setTopics("orders").setTimeoutMs(5_000).build());
 
         assertThat(response.getCutoverId()).isEqualTo(1);
         assertThat(cutover().getTopicsList()).containsExactly("orders");
@@ -52,7 +59,7 @@ class CutoverOperationsTest {
 
     @Test
     void promotionOfAllTopicsIncludesThoseThatAreCopiedLater() throws LinkException {
-        operations.promote(PromoteRequest.getDefaultInstance());
+        operations.promote(withoutFence().build());
         cluster.copy("payments");
 
         assertThat(Links.isInCutover(cluster.link.link(), cluster.topic("payments"))).isTrue();
@@ -60,7 +67,7 @@ class CutoverOperationsTest {
 
     @Test
     void limitsTheTimeoutToOneDay() throws LinkException {
-        operations.promote(PromoteRequest.newBuilder().setTimeoutMs(Long.MAX_VALUE).build());
+        operations.promote(withoutFence().setTimeoutMs(Long.MAX_VALUE).build());
 
         assertThat(cutover().getDeadlineMs()).isEqualTo(cluster.clock.wallMs() + 86_400_000);
     }

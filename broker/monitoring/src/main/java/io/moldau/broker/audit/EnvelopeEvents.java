@@ -122,6 +122,11 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                         .with("skipAcls", settings.getSkipAcls())
                                         .with("skipQuotas", settings.getSkipQuotas())
                                         .with("skipOffsets", settings.getSkipOffsets())
+                                        .with(
+                                                "allowWeakerProtection",
+                                                request.getCreate().getAllowsWeakerProtection()
+                                                        ? true
+                                                        : null)
                                         .validateOnly(request.getCreate().getDryRun()));
             }
             case ALTER -> {
@@ -156,7 +161,10 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                         event ->
                                 event.with("topics", promote.getTopics())
                                         .with("force", promote.getForce())
-                                        .with("fenceSource", promote.getFenceSource())
+                                        .with(
+                                                "fenceSource",
+                                                !promote.getForce()
+                                                        && !promote.getLeaveSourceOpen())
                                         .with("idleMs", promote.getIdleMs())
                                         .with("timeoutMs", promote.getTimeoutMs())
                                         .with("accepted", promote.getAcceptedList())
@@ -238,6 +246,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                         "TOPIC",
                         restore.getNewName().isEmpty() ? restore.getTopic() : restore.getNewName())
                 .with("sourceTopic", restore.getTopic())
+                .with("allowWeakerProtection", restore.getAllowsWeakerProtection() ? true : null)
                 .with("backup", restore.getBackupId().isEmpty() ? null : restore.getBackupId())
                 .with("source", showsUrl ? restore.getUrl() : null)
                 .with(

@@ -292,7 +292,7 @@ class RestoredProducersTest {
             run("link create old --from " + source.bootstrap());
             until(() -> nodes.node(1).image().topic("orders") != null);
             until(() -> local.offset("orders", OffsetSpec.latest()) == 3);
-            run(isPromoted ? "link promote old" : "link pause old");
+            run(isPromoted ? "link promote old --leave-source-open" : "link pause old");
             if (isUndeleted) {
                 run("topics delete orders");
                 run("topics undelete orders");

@@ -198,7 +198,7 @@ class TieredRestartTest {
             clients.produce("orders", 25, 45);
             until(() -> copy.offset("orders", OffsetSpec.earliest()) == 4);
             CommandResult.of("link verify old --wait 60" + at).assertSuccess();
-            CommandResult.of("link promote old --idle 0" + at).assertSuccess();
+            CommandResult.of("link promote old --leave-source-open --idle 0" + at).assertSuccess();
 
             assertThat(copy.readAll("orders")).isEqualTo(IntStream.range(4, 45).boxed().toList());
             assertThat(clients.readAll("orders")).as("the clusters share the store").hasSize(41);

@@ -60,7 +60,7 @@ class LinkCommandTest {
     }
 
     private void promote() {
-        target.run("link promote old --idle 0");
+        target.run("link promote old --leave-source-open --idle 0");
     }
 
     @Test
@@ -186,7 +186,8 @@ class LinkCommandTest {
             target.linkFrom(source);
 
             // when
-            var output = target.failure("link promote old --idle 0 --timeout 3");
+            var output =
+                    target.failure("link promote old --leave-source-open --idle 0 --timeout 3");
 
             // then
             assertThat(output)
@@ -354,8 +355,9 @@ class LinkCommandTest {
 
         // then
         target.awaitStatus("may keep deleted keys or aborted records: table");
-        assertThat(target.failure("link promote old --idle 0")).contains("--accept records");
-        assertThat(target.run("link promote old --idle 0 --accept records"))
+        assertThat(target.failure("link promote old --leave-source-open --idle 0"))
+                .contains("--accept records");
+        assertThat(target.run("link promote old --leave-source-open --idle 0 --accept records"))
                 .contains("may keep deleted keys");
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tier.FULL)
 @Timeout(120)
 class LinkComparisonTest {
-    private static final String PROMOTE = "link promote old --idle 0";
+    private static final String PROMOTE = "link promote old --leave-source-open --idle 0";
     private static final String FINISH = "link reverse old --finish";
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 

@@ -162,7 +162,7 @@ class LinkSecurityTest {
         target.run(createAsLink());
 
         // when
-        target.run("link promote old --fence-source --idle 0");
+        target.run("link promote old --idle 0");
 
         // then
         assertThat(aclsOf(source)).singleElement().asString().contains("orders", "WRITE", "DENY");

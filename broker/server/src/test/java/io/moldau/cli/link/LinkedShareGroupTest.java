@@ -47,7 +47,7 @@ class LinkedShareGroupTest {
             assertThat(target.read("dlq.jobs")).isEmpty();
 
             // when
-            target.run("link promote old --idle 0");
+            target.run("link promote old --leave-source-open --idle 0");
 
             // then
             target.awaitRecords("dlq.jobs", "0=bad");
@@ -92,7 +92,7 @@ class LinkedShareGroupTest {
                             .formatted(source.address(), config));
             target.run("link status old --wait");
 
-            target.run("link promote old --idle 0");
+            target.run("link promote old --leave-source-open --idle 0");
             target.produce("jobs", "first");
 
             assertThat(target.run("consume jobs --share workers -e").lines())

@@ -40,7 +40,7 @@ class UnresponsiveSourceTest {
             LinkNode.eventually().untilFalse(ignoresNextGroupListing);
 
             // when
-            var output = target.run("link promote old --idle 0 --timeout 10");
+            var output = target.run("link promote old --leave-source-open --idle 0 --timeout 10");
 
             // then
             assertThat(output).contains("Promoted 1 topic");

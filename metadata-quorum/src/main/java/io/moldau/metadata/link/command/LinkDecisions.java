@@ -192,7 +192,7 @@ public final class LinkDecisions {
                                         id,
                                         cutover.getToSource()
                                                 ? "add --accept offsets"
-                                                : "omit --fence-source"));
+                                                : "add --leave-source-open"));
             }
         }
         var sorted =

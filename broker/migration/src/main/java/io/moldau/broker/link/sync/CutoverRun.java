@@ -49,6 +49,9 @@ final class CutoverRun {
     private static final String HANGING_ADVICE =
             ". If one outlasts its timeout, find it with 'kafka-transactions find-hanging'; before you abort it, check whether it committed in other partitions";
     private static final String WRITES_TO_STOP = "the writes to the source to stop";
+    private static final String LOCKED_OUT =
+            "the link lost its access to the fenced topics, as happens with allow.everyone.if.no.acl.found=true. In the source, allow its user Read and DescribeConfigs on them, and their other clients what they need. "
+                    + FenceCheck.ALTERNATIVE;
 
     private final LinkContext link;
     private final TopicSync topicSync;
@@ -123,7 +126,11 @@ final class CutoverRun {
                     tryPromote(source, current);
                 }
             } catch (LinkException e) {
-                waitFor("a problem to be resolved: " + e.getMessage(), List.of());
+                if (!fenced.isEmpty() && FenceCheck.isLockedOut(source, fenced)) {
+                    rollBack(source, current, LOCKED_OUT);
+                } else {
+                    waitFor("a problem to be resolved: " + e.getMessage(), List.of());
+                }
             }
         }
     }
@@ -152,7 +159,7 @@ final class CutoverRun {
             }
             return true;
         } catch (LinkException e) {
-            rollBack(source, current, e.getMessage());
+            rollBack(source, current, e.getMessage() + ". " + FenceCheck.ALTERNATIVE);
             return false;
         }
     }
@@ -196,6 +203,10 @@ final class CutoverRun {
         var groups = SourceGroups.read(link, source, topics, true);
         notices.addAll(new OffsetSync(link, source, topics, true).copyFromSource(groups));
         notices.addAll(CopyDefects.describe(topics));
+        notices.add(
+                current.getCutover().getFenceSource()
+                        ? "The source now denies writes to the promoted topics, except to its super users."
+                        : "The source still accepts writes to the promoted topics, and they are never copied.");
         var comparison =
                 ClusterComparison.forCutover(link, source, current.getCutover(), topics, groups);
         if (isSourceUnchanged(source, current)

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /// Denies writes to topics of the source with ACLs. The link records each ACL before it creates it,
 /// so any controller can remove it again. An equal ACL that existed before is left alone.
@@ -177,11 +178,16 @@ final class SourceFence {
                     source.admin().createAcls(acls).all(),
                     "fence the source, which needs Alter on its cluster");
         } else {
-            source.get(
+            var action = "remove the ACLs that deny writes in the source";
+            var deleted =
                     source.admin()
                             .deleteAcls(acls.stream().map(AclBinding::toFilter).toList())
-                            .all(),
-                    "remove the ACLs that deny writes in the source");
+                            .all();
+            // A user that was not allowed to create them may not delete them either.
+            if (!(SourceCluster.attempt(deleted).failure() instanceof AuthorizationException)
+                    || acls.stream().anyMatch(aclsOf(source, action)::contains)) {
+                source.get(deleted, action);
+            }
         }
     }
 
