@@ -82,6 +82,12 @@ public final class LinkCommand extends CommandGroup {
                 description = "do not copy these")
         private Set<Skipped> skipped = EnumSet.noneOf(Skipped.class);
 
+        @Option(
+                names = "--allow-weaker-protection",
+                description =
+                        "copy although more clients could read the topics here than in the source")
+        private boolean allowsWeakerProtection;
+
         @Option(names = "--dry-run", description = "only check the source")
         private boolean dryRun;
 
@@ -94,7 +100,11 @@ public final class LinkCommand extends CommandGroup {
                             .setSkipAcls(skipped.contains(Skipped.ACLS))
                             .setSkipQuotas(skipped.contains(Skipped.QUOTAS))
                             .setSkipOffsets(skipped.contains(Skipped.OFFSETS));
-            var create = CreateRequest.newBuilder().setSettings(settings).setDryRun(dryRun);
+            var create =
+                    CreateRequest.newBuilder()
+                            .setSettings(settings)
+                            .setDryRun(dryRun)
+                            .setAllowsWeakerProtection(allowsWeakerProtection);
             var response = cluster.send(request().setCreate(create));
             int partitions =
                     response.getSelectedMap().values().stream().mapToInt(count -> count).sum();

@@ -86,7 +86,7 @@ record LinkOperations(LinkContext link) {
         var settings = withoutUnsupported(request.getSettings(), response);
         CutoverOperations.compile(settings.getTopics());
         var source = new SourceConfig(link.name(), settings);
-        var checked = SourceCheck.run(link, source);
+        var checked = SourceCheck.run(link, source, request.getAllowsWeakerProtection());
         var create =
                 LinkChange.newBuilder()
                         .setCreate(
@@ -183,7 +183,7 @@ record LinkOperations(LinkContext link) {
             }
             if (link.nowMs() - endMs >= 0) {
                 throw new LinkException(
-                        "Node %s may still change the ACLs of --fence-source in the source. Repeat the command when that node is running, or has been removed from the cluster."
+                        "Node %s may still change the ACLs that deny writes in the source. Repeat the command when that node is running, or has been removed from the cluster."
                                 .formatted(pending.getNodeIds(0)));
             }
         }

@@ -56,6 +56,11 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
             description = "restore the records without the topic's subjects in the schema registry")
     private boolean skipsSchemas;
 
+    @Option(
+            names = "--allow-weaker-protection",
+            description = "restore although more clients could read the topic than the original")
+    private boolean allowsWeakerProtection;
+
     @Mixin private SourceSelection source;
 
     @Override
@@ -74,6 +79,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                         .setExpired(source.expired())
                         .setSkipsTieredCheck(source.skipsTieredCheck)
                         .setSkipsSchemas(skipsSchemas)
+                        .setAllowsWeakerProtection(allowsWeakerProtection)
                         .setDryRun(source.isDryRun);
         if (until != null) {
             request.setUntilMs(

@@ -88,6 +88,41 @@ class CopyPermissionsTest {
     }
 
     @Test
+    void aRestoreStopsAtANameThatMoreUsersMayRead() throws Exception {
+        run("root", "topics create pensions").assertSuccess();
+        run("root", "backup create --topic pensions").assertSuccess();
+        var restore = "backup restore --topic pensions --as mine-pensions";
+
+        var result = run("root", restore);
+
+        assertThat(result.status()).isNotZero();
+        assertThat(result.text()).contains("User:guest could read mine-pensions");
+        run("root", restore + " --allow-weaker-protection").assertSuccess();
+    }
+
+    @Test
+    void aRestoreStopsInAClusterWithoutAnAuthorizer(@TempDir Path other) throws Exception {
+        run("root", "topics create bonuses").assertSuccess();
+        run("root", "backup create --topic bonuses").assertSuccess();
+        var settings =
+                Map.of(
+                        "remote.storage.url",
+                        directory.resolve("store").toUri().toString(),
+                        "backup.key.file",
+                        directory.resolve("key").toString());
+        try (var open = TestNodes.withApi(other, 1, settings)) {
+            var restore =
+                    "backup restore --topic bonuses --source-cluster %s -b %s"
+                            .formatted(nodes.node(1).image().clusterId(), open.bootstrap());
+
+            var result = CommandResult.of(restore);
+
+            assertThat(result.status()).isNotZero();
+            assertThat(result.text()).contains("no authorizer", "--allow-weaker-protection");
+        }
+    }
+
+    @Test
     void aTopicInTheTrashCannotReturnUnderAnotherName() throws Exception {
         var id =
                 admin.createTopics(List.of(new NewTopic("old", 1, (short) 1))).topicId("old").get();

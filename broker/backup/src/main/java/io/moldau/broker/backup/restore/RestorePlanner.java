@@ -117,7 +117,8 @@ public final class RestorePlanner {
                         "The backup is from an earlier cluster with this ID, so this one makes no backups and uploads nothing. If that cluster no longer runs, 'moldau remote take-over' adopts its backups.");
             }
         }
-        return new RestorePlan(restore.build(), content.logs(), warnings);
+        return new RestorePlan(
+                restore.build(), content.logs(), warnings, backup.metadata().image());
     }
 
     /// A topic that keeps its name gets the positions of its groups.

@@ -30,9 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the source's ACLs and client quotas. It changes and deletes only those that it created,
@@ -108,12 +112,27 @@ public final class AccessSync {
                 : new AccessSync(link, current).run(source);
     }
 
+    /// Copies the ACLs for topics that are about to be created.
+    ///
+    /// @throws LinkException unless this cluster then has them
+    static void copyAcls(LinkContext link, SourceCluster source) throws LinkException {
+        var sync = new AccessSync(link, link.requireLink());
+        sync.readAcls(source);
+        if (!sync.apply()) {
+            throw new LinkException("this cluster has not accepted them yet");
+        }
+    }
+
+    private void readAcls(SourceCluster source) throws LinkException {
+        var acls = current.getSettings().getSkipAcls() ? null : SourceAccess.acls(link, source);
+        if (acls != null) {
+            compareAcls(acls, source.config());
+        }
+    }
+
     private List<String> run(SourceCluster source) throws LinkException {
         try {
-            var acls = current.getSettings().getSkipAcls() ? null : SourceAccess.acls(link, source);
-            if (acls != null) {
-                compareAcls(acls, source.config());
-            }
+            readAcls(source);
         } catch (LinkException e) {
             notices.add("ACLs are not copied (%s).".formatted(e.getMessage()));
         }
@@ -124,20 +143,39 @@ public final class AccessSync {
         } catch (LinkException e) {
             notices.add("Quotas are not copied (%s).".formatted(e.getMessage()));
         }
+        apply();
+        return notices;
+    }
+
+    /// Makes the changes that restrict access first, so that no state in between allows more than
+    /// the source. Returns false if it has left out a valid change.
+    private boolean apply() throws LinkException {
         var latest = link.link();
         if (latest == null || latest.getPaused() || latest.getPromoted()) {
-            return notices; // The deletion of a link pauses it, and then deletes its copies.
+            return false; // The deletion of a link pauses it, and then deletes its copies.
         }
         for (var keys : parts(added)) {
             track(TrackCopies.newBuilder().addAllAdded(keys));
         }
-        submitAll(creations);
-        if (submitAll(deletions)) {
-            for (var keys : parts(removed)) {
-                track(TrackCopies.newBuilder().addAllRemoved(keys));
-            }
+        var changes =
+                Stream.concat(creations.stream(), deletions.stream())
+                        .collect(Collectors.partitioningBy(AccessSync::restricts));
+        if (!submitAll(changes.getOrDefault(true, List.of()))
+                || !submitAll(changes.getOrDefault(false, List.of()))) {
+            return false;
         }
-        return notices;
+        for (var keys : parts(removed)) {
+            track(TrackCopies.newBuilder().addAllRemoved(keys));
+        }
+        return true;
+    }
+
+    private static boolean restricts(MetadataCommand command) {
+        return switch (command) {
+            case CreateAcl(var acl) -> acl.entry().permissionType() == AclPermissionType.DENY;
+            case DeleteAcl(var acl) -> acl.entry().permissionType() == AclPermissionType.ALLOW;
+            default -> false;
+        };
     }
 
     private static List<List<String>> parts(List<String> keys) {
@@ -148,18 +186,20 @@ public final class AccessSync {
         link.apply(LinkChange.newBuilder().setTrackCopies(change));
     }
 
-    /// Returns true if all commands were accepted.
+    /// Returns true if all commands were accepted, except invalid ones, which never will be.
     private boolean submitAll(List<MetadataCommand> commands) {
+        boolean isComplete = true;
         var reasons = new TreeSet<String>();
         for (var outcome : commands.stream().map(link::submit).toList()) {
-            if (outcome.join() instanceof Outcome.Rejected(_, var message)) {
+            if (outcome.join() instanceof Outcome.Rejected(var error, var message)) {
+                isComplete &= error == Errors.INVALID_REQUEST;
                 reasons.add(message);
             }
         }
         if (!reasons.isEmpty()) {
             notices.add("Some ACLs or quotas were not copied: " + reasons.first());
         }
-        return reasons.isEmpty();
+        return isComplete;
     }
 
     private void compareAcls(Set<AclBinding> wanted, SourceConfig config) {

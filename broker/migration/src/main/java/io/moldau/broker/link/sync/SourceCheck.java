@@ -41,13 +41,17 @@ public final class SourceCheck {
         this.source = source;
     }
 
-    public static Result run(LinkContext link, SourceConfig config) throws LinkException {
+    public static Result run(LinkContext link, SourceConfig config, boolean allowsWeakerProtection)
+            throws LinkException {
         var clusterId = clusterIdOf(config);
         try (var source = new SourceCluster(config)) {
             var check = new SourceCheck(link, source);
             var partitionCounts = check.checkTopics();
             check.checkGroups();
             check.checkAccess();
+            if (!allowsWeakerProtection) {
+                new ProtectionCheck(link, source).run(partitionCounts.keySet());
+            }
             check.notices.add(
                     "Broker and group settings, delegation tokens and transactional IDs are not copied; transactional producers get new producer IDs here.");
             return new Result(clusterId, partitionCounts, check.notices);

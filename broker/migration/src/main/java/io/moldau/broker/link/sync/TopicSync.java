@@ -74,6 +74,10 @@ final class TopicSync {
         }
         var configs = source.topicConfigs(names);
         var skipped = new TreeMap<String, String>();
+        if (createsTopics) {
+            skipped.putAll(withoutAcls(source, names));
+            names.removeAll(skipped.keySet());
+        }
         var unsupported = new TreeSet<String>();
         for (var name : names) {
             try {
@@ -103,6 +107,21 @@ final class TopicSync {
             }
         }
         return new Result(skipped, notices(skipped, unsupported));
+    }
+
+    /// A copy is readable as soon as it exists, so it needs the ACLs that the source had when it
+    /// listed the topic. Returns the new topics that must wait for them, with the reason.
+    private Map<String, String> withoutAcls(SourceCluster source, Set<String> names) {
+        var waiting = new HashMap<String, String>();
+        try {
+            AccessSync.copyAcls(link, source);
+        } catch (LinkException e) {
+            names.stream()
+                    .filter(name -> link.image().topic(name) == null)
+                    .forEach(name ->
+                            waiting.put(name, "the ACLs must be copied first: " + e.getMessage()));
+        }
+        return waiting;
     }
 
     private boolean isOwn(@Nullable LinkedTopic linked) {

@@ -16,6 +16,7 @@ import io.moldau.broker.backup.restore.SkippedRange;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.CommonSettings;
+import io.moldau.broker.config.ReadProtection;
 import io.moldau.broker.tiering.owner.StoreOperations;
 import io.moldau.env.FailureCauses;
 import io.moldau.metadata.FeatureLevel;
@@ -273,7 +274,34 @@ public record BackupCalls(
                                         request.getExpired(),
                                         request.getSkipsTieredCheck(),
                                         request.getSkipsSchemas())))
-                .thenCompose(planned -> begin(planned, request.getDryRun()));
+                .thenCompose(planned ->
+                        exposureBy(planned, request.getTopic())
+                                .filter(_ -> !request.getAllowsWeakerProtection())
+                                .map(BackupCalls::rejectExposure)
+                                .orElseGet(() -> begin(planned, request.getDryRun())));
+    }
+
+    private static CompletableFuture<BackupReply.Builder> rejectExposure(String exposure) {
+        return rejected(
+                "The restored topic would have less protection than the original: %s. Protect it first, choose another name with --as, or add --allow-weaker-protection."
+                        .formatted(exposure));
+    }
+
+    /// The current ACLs of a topic that still exists supersede those in the backup. A backup does
+    /// not record `allow.everyone.if.no.acl.found`, so another cluster's counts as false.
+    private Optional<String> exposureBy(RestorePlan plan, String topic) {
+        var image = metadata().image();
+        var restored = plan.restore().getTopics(0);
+        var here = ReadProtection.of(image, config());
+        boolean isOwn = plan.restore().getSource().getClusterId().equals(image.clusterId());
+        var current = image.topic(topic);
+        var original =
+                isOwn
+                                && current != null
+                                && current.id().toString().equals(restored.getSourceTopicId())
+                        ? here
+                        : ReadProtection.reportedIn(plan.original(), isOwn && here.allowsIfNoAcl());
+        return here.exposureOf(restored.getName(), original, topic);
     }
 
     private static @Nullable String orNull(String text) {

@@ -1,0 +1,88 @@
+package io.moldau.broker.link.sync;
+
+import io.moldau.broker.config.ReadProtection;
+import io.moldau.broker.config.definition.AccessSettings;
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.metadata.Acls;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.jspecify.annotations.NullMarked;
+
+/// Rejects a new link whose copies more clients could read than the topics of its source.
+@NullMarked
+record ProtectionCheck(LinkContext link, SourceCluster source) {
+    /// Stands for the topics that the source creates later. Only the ACLs for all topics match it.
+    private static final String LATER_TOPICS = "(any later topic)";
+
+    void run(Collection<String> topics) throws LinkException {
+        var local = ReadProtection.of(link.image(), link.settings().get());
+        var described =
+                SourceCluster.attempt(source.admin().describeAcls(AclBindingFilter.ANY).values());
+        var readable = described.value();
+        // With --skip acls, the link may be unable to read them. This cluster's then stand in.
+        var acls = readable == null ? link.image().acls() : plus(Acls.EMPTY, readable);
+        var original =
+                new ReadProtection(
+                        logsIn(),
+                        described.failure() instanceof SecurityDisabledException ? null : acls,
+                        local.allowsIfNoAcl() && allowsIfNoAcl());
+        var here = local.acls();
+        var copy =
+                here == null || readable == null || source.config().settings().getSkipAcls()
+                        ? local
+                        : new ReadProtection(
+                                local.requiresLogin(), plus(here, readable), local.allowsIfNoAcl());
+        var names = new ArrayList<>(topics);
+        names.add(LATER_TOPICS);
+        for (var name : names) {
+            var exposure = copy.exposureOf(name, original, name);
+            if (exposure.isPresent()) {
+                throw new LinkException(
+                        "The copies would have less protection than the source's topics: %s. Protect this cluster like the source, or add --allow-weaker-protection."
+                                .formatted(exposure.get()));
+            }
+        }
+    }
+
+    private static Acls plus(Acls acls, Collection<AclBinding> added) {
+        var all = acls;
+        for (var acl : added) {
+            all = all.plus(acl);
+        }
+        return all;
+    }
+
+    /// The protocol does not reveal whether the source also has a listener without a login.
+    private boolean logsIn() {
+        var settings = source.config().settings().getClientConfigMap();
+        var protocol = settings.getOrDefault("security.protocol", "").strip();
+        return protocol.regionMatches(true, 0, "SASL", 0, 4)
+                || (protocol.equalsIgnoreCase("SSL") && settings.containsKey("ssl.keystore.key"));
+    }
+
+    /// Returns false if the source does not show the setting.
+    private boolean allowsIfNoAcl() throws LinkException {
+        var nodes = source.get(source.admin().describeCluster().nodes(), "reach the source");
+        for (var node : nodes) {
+            var broker = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
+            var config =
+                    SourceCluster.attempt(source.admin().describeConfigs(List.of(broker)).all())
+                            .value();
+            if (config != null) {
+                var entry =
+                        config.getOrDefault(broker, new Config(List.of()))
+                                .get(AccessSettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND.name());
+                return entry != null && Boolean.parseBoolean(entry.value());
+            }
+        }
+        return false;
+    }
+}
