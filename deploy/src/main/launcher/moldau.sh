@@ -355,6 +355,19 @@ jmx_options() {
     jmx="-XX:+UsePerfData -XX:+ExplicitGCInvokesConcurrent $jmx ${KAFKA_JMX_HOSTNAME:+-Djava.rmi.server.hostname=$KAFKA_JMX_HOSTNAME}"
 }
 
+# Every user of the machine can read a command line. Sets public_options to the options $@ that have no secret, and
+# secret_options to the others, in the syntax of Java's argument files.
+separate_secrets() {
+    public_options='' secret_options=''
+    for option; do
+        case ${option%%=*} in
+            -D*[Pp]assword | -D*[Ss]ecret | -D*[Ss]ecret*[Kk]ey | -D*[Tt]oken) ;;
+            *) case $option in -D*://*[@?]*) ;; *) public_options="$public_options $option"; continue ;; esac ;;
+        esac
+        secret_options="$secret_options \"$(printf '%s\n' "$option" | LC_ALL=C sed 's/[\\"]/\\&/g')\""
+    done
+}
+
 self=$0
 # `bash NAME` also searches the PATH.
 case $self in */*) ;; *) { [ ! -e "$0" ] && self=$(command -v "$0"); } || self=./$0 ;; esac
@@ -447,7 +460,16 @@ case $command in
     *) find_cache tools ;;
 esac
 # shellcheck disable=SC2086
+separate_secrets $jmx $kafka_opts $MOLDAU_JVM_OPTS
+if [ -n "$secret_options" ]; then
+    exec 9<<END
+$secret_options
+END
+    # Without /proc or /dev, the command line is the only way.
+    if [ -r /dev/fd/9 ]; then public_options="@/dev/fd/9 $public_options"; else public_options="$jmx $kafka_opts $MOLDAU_JVM_OPTS"; fi
+fi
+# shellcheck disable=SC2086
 exec "$java_bin" $common $options $sharing ${cache_option:+"$cache_option"} ${cache_property:+"$cache_property"} -Xlog:disable \
-    ${ignored_property:+"$ignored_property"} "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $jmx $kafka_opts $MOLDAU_JVM_OPTS \
+    ${ignored_property:+"$ignored_property"} "-Dmoldau.executable=$self" "-Dmoldau.terminal=$terminal" $public_options \
     -cp "$self${CLASSPATH:+:$CLASSPATH}" io.moldau.cli.Main "$@"
 exit 1
