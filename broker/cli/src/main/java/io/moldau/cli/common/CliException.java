@@ -1,5 +1,6 @@
 package io.moldau.cli.common;
 
+import io.moldau.env.UrlSecrets;
 import java.util.Optional;
 
 /// A command failure that the user can act on. The message is printed as one line.
@@ -9,7 +10,7 @@ public final class CliException extends RuntimeException {
     private final int exitStatus;
 
     public CliException(int exitStatus, String message) {
-        super(message);
+        super(message == null ? null : UrlSecrets.hide(message));
         this.exitStatus = exitStatus;
     }
 

@@ -1,10 +1,12 @@
 package io.moldau.broker.config;
 
+import io.moldau.env.UrlSecrets;
 import java.util.Optional;
 
 /// One configured setting or environment variable, and its effect.
 ///
-/// @param value as the operator wrote it; empty if it is or may be a secret
+/// @param value as the operator wrote it, without the login of a URL; empty if it is or may be a
+///   secret
 /// @param source the settings file, `--override`, or the name of an environment variable
 public record ClassifiedSetting(
         String name, Optional<String> value, String source, SettingEffect effect) {
@@ -12,6 +14,10 @@ public record ClassifiedSetting(
     static final String OVERRIDE = "--override";
     static final String FILE = "the settings file";
     static final String PACKAGE = "the package";
+
+    public ClassifiedSetting {
+        value = value.map(text -> UrlSecrets.hideInSetting(name, text));
+    }
 
     public boolean isFromFile() {
         return source.equals(FILE);

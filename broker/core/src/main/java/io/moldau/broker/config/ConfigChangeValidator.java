@@ -6,6 +6,7 @@ import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.broker.config.definition.UpdateMode;
+import io.moldau.env.UrlSecrets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -232,6 +233,12 @@ public record ConfigChangeValidator(BrokerConfig broker) {
                             without(currentList(operation, settings, rules), operation.value());
                     case DELETE -> throw new AssertionError("handled above");
                 };
+        var stored = settings.get(operation.name());
+        if (stored != null
+                && UrlSecrets.isMasked(value)
+                && value.equals(UrlSecrets.hideInSetting(operation.name(), stored))) {
+            return Optional.empty(); // A tool writes back what it has read.
+        }
         try {
             var parsed = setting.parse(value);
             // The controller reads only digits, whereas `+2` is valid too.

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.env.UrlSecrets;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
@@ -7,7 +8,7 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigType;
 
 /// One entry of a DescribeConfigs response.
 ///
-/// @param value empty if the setting is not set or is sensitive
+/// @param value empty if the setting is not set or is sensitive; without the login of a URL
 /// @param synonyms in order of precedence, starting with the effective one
 public record ConfigEntry(
         String name,
@@ -19,8 +20,16 @@ public record ConfigEntry(
         boolean readOnly,
         boolean sensitive) {
 
+    public ConfigEntry {
+        value = value.map(text -> UrlSecrets.hideInSetting(name, text));
+    }
+
     /// A setting name and source from which the value can come.
-    public record Synonym(String name, Optional<String> value, ConfigSource source) {}
+    public record Synonym(String name, Optional<String> value, ConfigSource source) {
+        public Synonym {
+            value = value.map(text -> UrlSecrets.hideInSetting(name, text));
+        }
+    }
 
     /// Returns a read-only entry that reports a fact about a node instead of a setting.
     public static ConfigEntry informational(

@@ -3,6 +3,7 @@ package io.moldau.broker.logging;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.Environment;
+import io.moldau.env.UrlSecrets;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,7 @@ final class LogOutput {
     void write(LogEvent event, boolean maySuppress) {
         var listener = errorListener;
         if (listener != null && event.level() == Level.ERROR) {
-            listener.accept(event.message());
+            listener.accept(UrlSecrets.hide(event.message()));
         }
         var repetitions = limiter;
         if (!maySuppress || repetitions == null || repetitions.admit(event)) {
@@ -79,7 +80,7 @@ final class LogOutput {
     }
 
     private byte[] encode(LogEvent event) {
-        return format.format(event).getBytes(StandardCharsets.UTF_8);
+        return UrlSecrets.hide(format.format(event)).getBytes(StandardCharsets.UTF_8);
     }
 
     private byte[] droppedNotice(long count) {

@@ -33,6 +33,18 @@ class ConfigChangeValidatorTest {
     }
 
     @Test
+    void neverStoresTheMaskOfALogin() {
+        var current = Map.of("plugin.url", "https://ann:hunter2@host");
+        var writtenBack = List.of(operation(OpType.SET, "plugin.url", "https://[hidden]@host"));
+
+        assertThat(changes.broker(current, writtenBack)).isEqualTo(new Accepted(current));
+        assertThat(changes.broker(Map.of(), writtenBack))
+                .isInstanceOfSatisfying(
+                        ConfigAlteration.Rejected.class,
+                        rejected -> assertThat(rejected.toString()).contains("real value"));
+    }
+
+    @Test
     void storesValuesInTheFormThatEveryReaderAccepts() {
         var topic =
                 Map.of(

@@ -41,6 +41,19 @@ class LoggingTest {
     }
 
     @Test
+    void hidesTheLoginOfAUrlInEveryPartOfAnEvent() {
+        var url = "https://ann:hunter2@idp/keys?token=hunter2";
+        for (var format : Logging.Format.values()) {
+            Logging.setFormat(format);
+            LOGGER.atWarn().addKeyValue("url", url).setCause(new Exception(url)).log(url);
+        }
+
+        assertThat(lines())
+                .contains("https://[hidden]@idp/keys?[hidden]")
+                .doesNotContain("hunter2");
+    }
+
+    @Test
     void slf4jLoadsTheProvider() {
         assertThat(LOGGER).isInstanceOf(EventLogger.class);
     }

@@ -1,5 +1,6 @@
 package io.moldau.broker.config.definition;
 
+import io.moldau.env.UrlSecrets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -117,9 +118,20 @@ public record Setting(
     ///
     /// @throws ConfigException if it is invalid; the message has Kafka's format
     public Object parse(String text) {
-        Object value = ConfigDef.parseType(name, withoutNamedNumber(text), valueType());
-        validator.ifPresent(check -> check.ensureValid(name, value));
-        return value;
+        if (text != null && !sensitive() && UrlSecrets.isMasked(text)) {
+            throw new ConfigException(
+                    name, text, "A part of the URL is hidden; give the real value");
+        }
+        try {
+            Object value = ConfigDef.parseType(name, withoutNamedNumber(text), valueType());
+            validator.ifPresent(check -> check.ensureValid(name, value));
+            return value;
+        } catch (ConfigException invalid) {
+            var shown = text == null ? null : UrlSecrets.hideInSetting(name, text.strip());
+            throw shown == null || shown.equals(text.strip())
+                    ? invalid
+                    : new ConfigException(invalid.getMessage().replace(text.strip(), shown));
+        }
     }
 
     private String withoutNamedNumber(String text) {

@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.client.OwnClients;
 import io.moldau.broker.text.ClientRegex;
+import io.moldau.env.UrlSecrets;
 import io.moldau.proto.link.LinkSettings;
 import java.io.IOException;
 import java.util.HashMap;
@@ -119,13 +120,13 @@ public final class SourceConfig {
     /// Returns the reason for a failure, for a status or a log.
     public String describe(Throwable failure) {
         return failure instanceof IOException && failure.getMessage() != null
-                ? failure.getMessage()
+                ? UrlSecrets.hide(failure.getMessage())
                 : redact(ClusterClient.rootMessage(failure));
     }
 
     /// Removes every word of a secret setting, because a syntax error may quote any of them.
     private String redact(String message) {
-        var redacted = message;
+        var redacted = UrlSecrets.hide(message);
         for (var setting : settings.getClientConfigMap().entrySet()) {
             if (SECRET_NAME.matcher(setting.getKey()).find()) {
                 for (var word : SEPARATORS.split(setting.getValue())) {
