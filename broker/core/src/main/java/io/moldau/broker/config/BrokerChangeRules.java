@@ -30,7 +30,8 @@ public record BrokerChangeRules(BrokerConfig broker, ClusterImage image) {
             return Optional.empty();
         }
         return ignoredByEarlierVersions(image.configs(resource), after)
-                .or(() -> lockout(resource, after));
+                .or(() -> lockout(resource, after))
+                .or(() -> ClientProtectionRules.changeRejection(broker, resource, after, image));
     }
 
     private Optional<String> ignoredByEarlierVersions(

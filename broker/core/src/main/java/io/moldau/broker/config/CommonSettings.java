@@ -50,7 +50,7 @@ public final class CommonSettings {
 
     /// The prefix of the entries in a node's dynamic config that report its static config. No
     /// setting name contains a colon.
-    private static final String REPORT_PREFIX = "started-with:";
+    static final String REPORT_PREFIX = "started-with:";
 
     /// The common settings that Kafka's controller, or this one, reads.
     private static final Set<String> CONTROLLER_NAMES =
@@ -212,7 +212,7 @@ public final class CommonSettings {
         return NodeRole.of(settings.getOrDefault(NodeRole.SETTING, ""));
     }
 
-    private static Map<String, String> reportOf(int node, ClusterImage image) {
+    static Map<String, String> reportOf(int node, ClusterImage image) {
         Map<String, String> report = new HashMap<>();
         image.configs(nodeResource(node))
                 .forEach((name, value) -> {
@@ -357,7 +357,7 @@ public final class CommonSettings {
                 .toList();
     }
 
-    private static boolean hasAuthorizer(Map<String, String> settings) {
+    static boolean hasAuthorizer(Map<String, String> settings) {
         return !settings.getOrDefault(AUTHORIZER, "").isEmpty();
     }
 

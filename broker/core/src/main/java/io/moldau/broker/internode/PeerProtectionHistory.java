@@ -52,6 +52,11 @@ public enum PeerProtectionHistory {
                 .orElse(OPEN);
     }
 
+    /// Returns true if the port had or needed protection at the last start, even of a single node.
+    public static boolean wasProtected(Path quorumDirectory) {
+        return Files.exists(quorumDirectory.resolve(FILE));
+    }
+
     private static boolean belongsToCluster(Path quorumDirectory) {
         try {
             return QuorumIdentity.find(quorumDirectory).map(QuorumIdentity::clusterId).isPresent();

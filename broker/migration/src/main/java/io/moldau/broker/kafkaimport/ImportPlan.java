@@ -1,10 +1,12 @@
 package io.moldau.broker.kafkaimport;
 
+import io.moldau.broker.config.ClientProtection;
 import io.moldau.broker.kafkaimport.KafkaPartition.SourceFile;
 import io.moldau.log.directory.LogDirectoryWriter.Checkpoints;
 import io.moldau.log.segment.SegmentNames;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.ImportOffer;
+import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.TopicImage;
 import java.io.IOException;
 import java.util.List;
@@ -19,6 +21,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 ///
 /// @param parts this node's copy of each part of the cluster's state; see [ImportOffer]
 /// @param initialNodes see [PendingImport#initialNodes]
+/// @param endpoints the listeners that the node had registered in Kafka
 public record ImportPlan(
         KafkaNode node,
         long readAtMs,
@@ -26,6 +29,7 @@ public record ImportPlan(
         ImportOffer offer,
         Map<String, List<ImportEntry>> parts,
         List<Replica> replicas,
+        List<NodeEndpoint> endpoints,
         ImportFindings findings) {
 
     /// @param absentNodes nodes that are lost, and that the first start must not wait for
@@ -117,6 +121,12 @@ public record ImportPlan(
         Checkpoints checkpoints() {
             return source.checkpoints(mayBeCompacted);
         }
+    }
+
+    /// Kafka's metadata does not show whether a listener required client certificates.
+    ClientProtection protection() {
+        return ClientProtection.ofEndpoints(
+                endpoints, false, !entries(ImportEntry.Acl.class).isEmpty());
     }
 
     /// Returns the entries of one type, from all parts.

@@ -88,7 +88,15 @@ public final class ImportPlanner {
                     "node " + node.nodeId(),
                     "the list of its replicas and their open transactions is too large: start Kafka and let the transactions end, or copy the cluster with moldau link");
         }
-        return new ImportPlan(node, nowMs, initialNodes(), offer, parts, replicas, findings);
+        return new ImportPlan(
+                node,
+                nowMs,
+                initialNodes(),
+                offer,
+                parts,
+                replicas,
+                metadata.endpointsOf(node.nodeId()),
+                findings);
     }
 
     private Set<PartitionId> leaderless() {

@@ -127,6 +127,8 @@ public final class ImportWriter {
                             .formatted(plan.node().clusterId(), plan.node().nodeId(), id));
             directoryIds.add(id);
         }
+        ImportedProtection.write(
+                targets.metadataDir().resolve(NodeDirectories.QUORUM_DIR_NAME), plan.protection());
         plan.node().checkStopped();
         PendingImport.write(
                 targets.metadataDir(),

@@ -1,5 +1,6 @@
 package io.moldau.broker.kafkaimport;
 
+import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.metadata.UnregisterBrokerRecord;
 import org.apache.kafka.common.metadata.ZkMigrationStateRecord;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /// The state that results from replaying Kafka's metadata records.
@@ -39,6 +41,7 @@ final class KafkaMetadata {
     private final SortedMap<String, KafkaTopic> topics = new TreeMap<>();
     private final Map<ConfigResource, SortedMap<String, String>> configs = new HashMap<>();
     private final Map<Integer, Long> brokerEpochs = new HashMap<>();
+    private final Map<Integer, List<NodeEndpoint>> endpoints = new HashMap<>();
     private final KafkaSecurityMetadata security = new KafkaSecurityMetadata();
     private long nextProducerId;
     private boolean hasMetadataVersion;
@@ -59,8 +62,7 @@ final class KafkaMetadata {
             case ConfigRecord config -> configure(config);
             case ProducerIdsRecord ids ->
                     nextProducerId = Math.max(nextProducerId, ids.nextProducerId());
-            case RegisterBrokerRecord broker ->
-                    brokerEpochs.put(broker.brokerId(), broker.brokerEpoch());
+            case RegisterBrokerRecord broker -> register(broker);
             case UnregisterBrokerRecord broker -> brokerEpochs.remove(broker.brokerId());
             case FeatureLevelRecord feature ->
                     hasMetadataVersion |= feature.name().equals("metadata.version");
@@ -70,6 +72,25 @@ final class KafkaMetadata {
                                     || zk.zkMigrationState() == ZK_PRE_MIGRATION;
             default -> security.replay(record);
         }
+    }
+
+    private void register(RegisterBrokerRecord broker) {
+        brokerEpochs.put(broker.brokerId(), broker.brokerEpoch());
+        endpoints.put(
+                broker.brokerId(),
+                broker.endPoints().stream()
+                        .map(each ->
+                                new NodeEndpoint(
+                                        each.name(),
+                                        each.host(),
+                                        each.port(),
+                                        SecurityProtocol.forId(each.securityProtocol())))
+                        .toList());
+    }
+
+    /// Returns the listeners of a broker's last registration; empty for a controller.
+    List<NodeEndpoint> endpointsOf(int nodeId) {
+        return endpoints.getOrDefault(nodeId, List.of());
     }
 
     private KafkaTopic topic(Uuid id) {

@@ -149,6 +149,7 @@ public final class BrokerNode implements AutoCloseable {
         accessPlugins = components.add(new AccessPlugins(config));
         BackupSetup.check(config);
         var plan = StartPlan.of(config, hung);
+        StartProtectionCheck.beforeOpening(plan);
         var directories = components.add(DataDirectories.open(config, plan.data(), clock));
         isFirstStart = directories.identity().isEmpty();
         var intent = new RestoreIntent(config);
@@ -166,7 +167,7 @@ public final class BrokerNode implements AutoCloseable {
                         options.restore() != null || continuesRestore,
                         options.onWaiting());
         dynamicSettings = node.settings();
-        authentication.subscribe(node.settings());
+        authentication.subscribe(config, node.settings());
 
         // The subsystems, in the order in which they are opened, connected and started.
         add(audit.begin(node, authentication.tokens()));
@@ -379,6 +380,7 @@ public final class BrokerNode implements AutoCloseable {
         directories.writeIdentity(
                 clusterId(), nodeId(), config.metadataDir(), membership.directoryId());
         plan.data().pendingImport().ifPresent(this::completeImport);
+        StartProtectionCheck.run(config, quorum.image());
         directories.checkAgainst(quorum.image(), nodeId());
         RoleEnforcement.checkReplicas(nodeId(), config.role(), quorum.image());
         if (expectsRestore && RestoreStage.of(quorum.image()) == RestoreStage.IN_USE) {
@@ -473,6 +475,7 @@ public final class BrokerNode implements AutoCloseable {
                 socketServer,
                 node.metadataMemory().cluster());
         finalizeIfNewAndAlone();
+        ProtectionReporter.start(node, incarnation);
         isRegistered = true;
         directories.onRegistered();
         storage.syncedTopics().start();

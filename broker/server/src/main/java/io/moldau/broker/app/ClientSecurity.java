@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterConfig;
 import io.moldau.broker.config.ConfigService;
@@ -14,6 +15,7 @@ import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -71,11 +73,30 @@ record ClientSecurity(
     /// Applies the current settings and all later changes. A listener for which they are invalid
     /// uses the static settings.
     ///
-    /// @throws InvalidSettingException if both are invalid for a listener
-    void subscribe(ConfigService settings) {
+    /// @throws InvalidSettingException if both are invalid for a listener, or if the static ones
+    ///   would not require a certificate that the current ones do
+    void subscribe(BrokerConfig started, ConfigService settings) {
         listeners.forEach(listener -> listener.reconfigure(settings.current()));
+        checkCertificatesRequired(started, settings.current());
         settings.onBrokerConfigChanged(certificates::reconfigure);
         certificates.reconfigure(settings.current()); // The settings may have changed meanwhile.
+    }
+
+    private void checkCertificatesRequired(BrokerConfig started, BrokerConfig current) {
+        for (var spec : started.listeners()) {
+            if (AdminSecurity.requiresCertificate(current, spec)
+                    && !AdminSecurity.requiresCertificate(started, spec)) {
+                var error = of(spec).validationError(current);
+                if (error.isPresent()) {
+                    throw new InvalidSettingException(
+                            "Only the dynamic settings of listener %s require a client certificate, and they cannot be applied (%s): repair their files, or set listener.name.%s.ssl.client.auth=required and a trust store in the node's settings."
+                                    .formatted(
+                                            spec.name(),
+                                            error.get(),
+                                            spec.name().toLowerCase(Locale.ROOT)));
+                }
+            }
+        }
     }
 
     /// Returns the reason why these settings are invalid for a listener, or empty if they are valid

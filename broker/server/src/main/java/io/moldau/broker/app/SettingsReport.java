@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.access.HostPatternSupport;
+import io.moldau.broker.config.ClientProtectionRules;
 import io.moldau.env.FailureCauses;
 import io.moldau.metadata.MetadataCommand;
 import java.util.ArrayList;
@@ -50,6 +51,8 @@ final class SettingsReport {
     private List<MetadataCommand> changes() {
         var commands = new ArrayList<MetadataCommand>(node.settings().reportCommands());
         node.settings().logDirReportCommand().ifPresent(commands::add);
+        ClientProtectionRules.reportCommand(node.settings().current(), node.quorum().image())
+                .ifPresent(commands::add);
         return commands;
     }
 

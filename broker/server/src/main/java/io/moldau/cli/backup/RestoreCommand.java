@@ -15,6 +15,7 @@ import io.moldau.broker.backup.restore.ContentPlan;
 import io.moldau.broker.backup.restore.RestoreChoices;
 import io.moldau.broker.backup.restore.SpaceCheck;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ClientProtectionRules;
 import io.moldau.broker.config.NodeRole;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.config.definition.BackupSettings;
@@ -211,16 +212,19 @@ public final class RestoreCommand extends StartCommand {
                     "The backup %s has only %s of the cluster's %s topics. 'moldau backup list --from URL' shows the other backups, and --backup selects one."
                             .formatted(backup.id(), backup.topics().size(), topics));
         }
-        if (!image.acls().sorted().isEmpty()
-                && !config.hasAuthorizer()
-                && config.role() != NodeRole.CONTROLLER) {
-            if (!allowsUnenforcedAcls) {
-                throw CliException.failure(
-                        "The backup has ACLs, but this node would not enforce them, so every client could read and change everything. Set authorizer.class.name as on the old nodes, or add --allow-unenforced-acls.");
-            }
-            warnings.add(
-                    "The backup has ACLs, but this node would not enforce them. Set authorizer.class.name as on the old nodes.");
+        var rejection = ClientProtectionRules.restoreRejection(config, image);
+        if (rejection.isEmpty()) {
+            return warnings;
         }
+        if (image.acls().isEmpty() || config.hasAuthorizer()) {
+            throw CliException.failure(rejection.get());
+        }
+        if (!allowsUnenforcedAcls) {
+            throw CliException.failure(
+                    "The backup has ACLs, but this node would not enforce them, so every client could read and change everything. Set authorizer.class.name as on the old nodes, or add --allow-unenforced-acls.");
+        }
+        warnings.add(
+                "The backup has ACLs, but this node would not enforce them. Set authorizer.class.name as on the old nodes.");
         return warnings;
     }
 

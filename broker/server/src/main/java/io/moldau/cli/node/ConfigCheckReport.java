@@ -4,6 +4,7 @@ import io.moldau.broker.app.AccessSettingsValidator;
 import io.moldau.broker.app.AuditSubsystem;
 import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.app.StartPlan;
+import io.moldau.broker.app.StartProtectionCheck;
 import io.moldau.broker.app.backup.BackupSetup;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.app.remote.AwsConventions;
@@ -77,6 +78,7 @@ record ConfigCheckReport(
             cluster.addAll(plan.cluster().describe());
             ports.addAll(PortAccess.ofNode(plan));
             plan.checkCertificate();
+            StartProtectionCheck.runOffline(plan.cluster().config());
             AuditSubsystem.check(config);
             AwsConventions.note(config).ifPresent(cluster::add);
             objectStore = ObjectStoreSetup.probe(config);

@@ -22,12 +22,19 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.metadata.AccessControlEntryRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.RegisterBrokerRecord;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -239,6 +246,37 @@ class ImportedClusterTest {
                     .containsExactly(7L);
             assertThat(start.partitionResult(ORDERS).get().offset()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void firstStartNeedsTheLoginAndTheAuthorizerThatKafkaHad() {
+        var kafka = kafka(1);
+        var broker = new RegisterBrokerRecord().setBrokerId(1);
+        broker.endPoints()
+                .add(
+                        new RegisterBrokerRecord.BrokerEndpoint()
+                                .setName("CLIENT")
+                                .setSecurityProtocol(SecurityProtocol.SASL_PLAINTEXT.id));
+        kafka.metadata(broker);
+        kafka.metadata(
+                new AccessControlEntryRecord()
+                        .setId(Uuid.randomUuid())
+                        .setResourceType(ResourceType.TOPIC.code())
+                        .setResourceName("orders")
+                        .setPatternType(PatternType.LITERAL.code())
+                        .setPrincipal("User:kim")
+                        .setHost("*")
+                        .setOperation(AclOperation.READ.code())
+                        .setPermissionType(AclPermissionType.ALLOW.code()));
+        kafka.shutDown();
+        importNode(kafka, 1);
+        var removal = "client.protection.remove=authentication,authorizer";
+
+        nodes.configure(1, "broker,controller", nodes.voters(1));
+        assertThatThrownBy(() -> nodes.start(1)).hasMessageContaining(removal);
+
+        nodes.configure(1, "broker,controller", nodes.voters(1), removal);
+        nodes.start(1);
     }
 
     @Test

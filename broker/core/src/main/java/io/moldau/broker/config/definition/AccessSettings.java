@@ -33,6 +33,17 @@ public final class AccessSettings {
                     ConfigDef.Type.BOOLEAN,
                     false,
                     "Whether a resource without ACLs is open to all clients.");
+    public static final Setting CLIENT_PROTECTION_REMOVE =
+            ofType(
+                    "client.protection.remove",
+                    ConfigDef.Type.LIST,
+                    "",
+                    "The protection that this start gives up on purpose: authentication or"
+                            + " encryption, each optionally with :LISTENER, authorizer,"
+                            + " deny-by-default or anonymous-acls. A node that lacks protection"
+                            + " that it or its cluster had does not start, and prints the value"
+                            + " that it needs. Nor does it start if the value names protection"
+                            + " that it has.");
     public static final Setting EARLY_START_LISTENERS =
             withoutDefault(
                     "early.start.listeners",
@@ -81,6 +92,7 @@ public final class AccessSettings {
                     AUTHORIZER_CLASS_NAME,
                     SUPER_USERS,
                     ALLOW_EVERYONE_IF_NO_ACL_FOUND,
+                    CLIENT_PROTECTION_REMOVE,
                     EARLY_START_LISTENERS,
                     CREATE_TOPIC_POLICY_CLASS_NAME,
                     ALTER_CONFIG_POLICY_CLASS_NAME,
