@@ -1,5 +1,6 @@
 package io.moldau.cli.common;
 
+import io.moldau.broker.text.ControlCharacters;
 import io.moldau.env.TextFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -75,7 +76,8 @@ public record PasswordSource(@Nullable Path file, String variable, String fileOp
     }
 
     @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it can be null again.
-    private String prompt(String label, String user) {
+    private String prompt(String text, String user) {
+        var label = ControlCharacters.replace(text);
         var console = System.console();
         if (console != null && console.isTerminal()) {
             var entered = console.readPassword("%s", label);

@@ -101,15 +101,16 @@ final class AuthorizationSetup {
         }
     }
 
-    /// Logs stored ACLs that can never match. Older versions accepted such ACLs.
+    /// Logs stored ACLs that can never match. Kafka's requests and older versions accept some.
     private static void logIneffectiveAcls(ClusterImage image) {
         image.acls().sorted().stream()
-                .filter(acl -> AclValidation.problem(acl).isPresent())
+                .filter(acl -> AclValidation.storedProblem(acl).isPresent())
                 .limit(LOGGED_ACLS_MAX)
                 .forEach(acl ->
                         LOGGER.atWarn()
                                 .addKeyValue("acl", acl)
-                                .addKeyValue("reason", AclValidation.problem(acl).orElseThrow())
+                                .addKeyValue(
+                                        "reason", AclValidation.storedProblem(acl).orElseThrow())
                                 .log("stored ACL has no effect"));
     }
 
