@@ -2,6 +2,7 @@
 #   docker compose -f deploy/container/compose.yaml up
 # Clients on the host use localhost:9091,localhost:9092,localhost:9093; clients in the Compose network use
 # kafka1:19091,kafka2:19092,kafka3:19093. monitoring.yaml adds Prometheus and Grafana.
+# For clients on other machines, set DOCKER_HOST_IP to an address of the host. Anybody who reaches it has full access.
 services:
   kafka1:
     image: moldau
@@ -9,7 +10,7 @@ services:
     container_name: kafka1
     stop_grace_period: 60s
     ports:
-      - "9091:9091"
+      - "${DOCKER_HOST_IP:-127.0.0.1}:9091:9091"
     environment:
       KAFKA_BROKER_ID: 1
       KAFKA_ADVERTISED_LISTENERS: LISTENER_DOCKER_INTERNAL://kafka1:19091,LISTENER_DOCKER_EXTERNAL://${DOCKER_HOST_IP:-127.0.0.1}:9091
@@ -26,7 +27,7 @@ services:
     container_name: kafka2
     stop_grace_period: 60s
     ports:
-      - "9092:9092"
+      - "${DOCKER_HOST_IP:-127.0.0.1}:9092:9092"
     environment:
       KAFKA_BROKER_ID: 2
       KAFKA_ADVERTISED_LISTENERS: LISTENER_DOCKER_INTERNAL://kafka2:19092,LISTENER_DOCKER_EXTERNAL://${DOCKER_HOST_IP:-127.0.0.1}:9092
@@ -43,7 +44,7 @@ services:
     container_name: kafka3
     stop_grace_period: 60s
     ports:
-      - "9093:9093"
+      - "${DOCKER_HOST_IP:-127.0.0.1}:9093:9093"
     environment:
       KAFKA_BROKER_ID: 3
       KAFKA_ADVERTISED_LISTENERS: LISTENER_DOCKER_INTERNAL://kafka3:19093,LISTENER_DOCKER_EXTERNAL://${DOCKER_HOST_IP:-127.0.0.1}:9093

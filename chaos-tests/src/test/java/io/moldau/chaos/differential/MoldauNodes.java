@@ -30,7 +30,9 @@ final class MoldauNodes implements AutoCloseable {
                                 launch.withSecondListener(
                                                 "SASL_PLAINTEXT://127.0.0.1:"
                                                         + saslPorts.get(id - 1))
-                                        .withOverrides("admin.listen=none")
+                                        .withOverrides(
+                                                "admin.listen=none",
+                                                "cluster.secret=0123456789abcdef")
                                         .withOverrides(settings.toArray(String[]::new)));
         cluster.nodes().forEach(BrokerProcess::launch);
         return new MoldauNodes(cluster.nodes(), saslPorts);

@@ -100,8 +100,19 @@ class HostNamesIT {
     }
 
     @Test
+    void aNodeWithoutSettingsIsUnreachableUntilItIsOpened() throws Exception {
+        var first = node1.start("").awaitLog("only this machine can connect");
+        var second = node2.start("--join node1").awaitLog("may listen only on loopback");
+
+        first.kill();
+        node1.start("--override cluster.listen=10.7.0.1:9094");
+
+        second.awaitServing();
+    }
+
+    @Test
     void aNodeJoinsASingleNodeAndClientsReachBoth() throws Exception {
-        node1.start("").awaitServing();
+        node1.start("--listen :9092").awaitServing();
 
         node2.start("--join node1").awaitServing();
 
@@ -112,7 +123,7 @@ class HostNamesIT {
     @Test
     void aNodeJoinsByANameWhoseFirstAddressHasNoRoute() throws Exception {
         node2.writeHosts("10.8.0.1 node1\n10.7.0.1 node1");
-        node1.start("").awaitServing();
+        node1.start("--listen :9092").awaitServing();
 
         // The C library would sort the unreachable address last.
         var options = BrokerProcess.jvmEnvironment("-Djdk.net.hosts.file=" + node2.hosts());
@@ -121,7 +132,7 @@ class HostNamesIT {
 
     @Test
     void aNodeThatAdvertisesLocalhostToItsClientsJoins() throws Exception {
-        node1.start("").awaitServing();
+        node1.start("--listen :9092").awaitServing();
 
         node2.start("--join node1 --override advertised.listeners=PLAINTEXT://localhost:9092")
                 .awaitServing();
@@ -129,7 +140,7 @@ class HostNamesIT {
 
     @Test
     void aNodeNamesTheLoopbackAddressOfItsClusterAndJoinsAfterTheRemedy() throws Exception {
-        var localhost = "--override advertised.listeners=PLAINTEXT://localhost:9092";
+        var localhost = "--listen :9092 --override advertised.listeners=PLAINTEXT://localhost:9092";
         var first = node1.start(localhost).awaitServing();
         var second = node2.start("--join node1");
         second.awaitLog("the node at node1:9094 tells other nodes to connect to localhost:9094");
@@ -150,7 +161,7 @@ class HostNamesIT {
                 .awaitServing();
 
         first.kill();
-        node1.start("").awaitServing();
+        node1.start("--listen :9092").awaitServing();
 
         node2.start("--join node1").awaitServing();
     }

@@ -54,8 +54,37 @@ public final class BrokerConfig extends SettingValues {
         ConfigLayers layers = new ConfigLayers(Map.of(), Map.of(), staticSettings.settings());
         List<ListenerSpec> listeners = ListenerParser.read(new SettingValues(layers));
         BrokerConfig config = new BrokerConfig(layers, staticSettings, listeners);
+        if (!staticSettings.setsListeners()) {
+            config =
+                    config.withListeners(
+                            DefaultListeners.needNetwork(config, sources.environment())
+                                    ? DefaultListeners.onAllInterfaces(config)
+                                    : DefaultListeners.onLoopback(config));
+        }
         config.validateCombinations();
         return config;
+    }
+
+    /// Whether the listeners are on loopback only because nothing says otherwise.
+    public boolean isOnLoopbackByDefault() {
+        return !staticSettings.setsListeners()
+                && !listeners().isEmpty()
+                && listeners().stream().allMatch(spec -> HostPort.isLoopback(spec.host()));
+    }
+
+    /// Returns a copy whose listeners bind all interfaces.
+    public BrokerConfig onAllInterfaces() {
+        return withListeners(DefaultListeners.onAllInterfaces(this));
+    }
+
+    private BrokerConfig withListeners(String text) {
+        if (text.equals(String.join(",", getList(NetworkSettings.LISTENERS)))) {
+            return this;
+        }
+        Map<String, String> settings = new HashMap<>(layers.staticConfig());
+        settings.put(NetworkSettings.LISTENERS.name(), text);
+        var changed = withStaticConfig(settings);
+        return new BrokerConfig(changed.layers, staticSettings, ListenerParser.read(changed));
     }
 
     /// Returns the effect of each setting and environment variable, even if one of them is refused.

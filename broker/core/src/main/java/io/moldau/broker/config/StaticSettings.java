@@ -62,6 +62,22 @@ record StaticSettings(
         return staticSettings;
     }
 
+    /// Whether `listeners` is set, and neither the default nor derived from the advertised ones.
+    boolean setsListeners() {
+        return sourceOf("listeners")
+                .filter(source ->
+                        !isVariable(source)
+                                || !sourceOf("advertised.listeners").equals(Optional.of(source)))
+                .isPresent();
+    }
+
+    private Optional<String> sourceOf(String name) {
+        return classified.stream()
+                .filter(setting -> setting.name().equals(name) && originals.containsKey(name))
+                .map(ClassifiedSetting::source)
+                .findFirst();
+    }
+
     void validateValues() {
         classified.forEach(this::validate);
     }
@@ -215,7 +231,7 @@ record StaticSettings(
     }
 
     /// If the environment sets `advertised.listeners` and `listeners` is not set, binds the
-    /// advertised ports on all interfaces, as the container images do.
+    /// advertised ports, as the container images do. [DefaultListeners] chooses the hosts.
     private static void deriveListenersFromAdvertised(MergedSettings merged) {
         Optional<SourcedValue> advertised =
                 merged.find("advertised.listeners").filter(entry -> isVariable(entry.source()));

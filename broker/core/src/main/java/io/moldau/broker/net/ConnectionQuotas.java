@@ -38,6 +38,7 @@ final class ConnectionQuotas {
 
     private final AtomicInteger total = new AtomicInteger();
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
+    private final Map<String, AtomicInteger> byListener = new ConcurrentHashMap<>();
     private final List<ListenerQuota> listenerQuotas = new CopyOnWriteArrayList<>();
     private volatile Resolved current;
     private volatile boolean isStarted;
@@ -88,16 +89,18 @@ final class ConnectionQuotas {
         }
     }
 
-    /// The connection count and accept state of one listener.
+    /// The accept state of one socket of a listener. The sockets share the listener's count.
     final class ListenerQuota {
         private final Channel server;
         private final ListenerConfig listener;
-        private final AtomicInteger connectionCount = new AtomicInteger();
+        private final AtomicInteger connectionCount;
         private volatile boolean throttled;
 
         private ListenerQuota(Channel server, ListenerConfig listener) {
             this.server = server;
             this.listener = listener;
+            this.connectionCount =
+                    byListener.computeIfAbsent(listener.name(), _ -> new AtomicInteger());
         }
 
         /// Counts `client` until it is closed and all of its requests have completed.
@@ -120,7 +123,7 @@ final class ConnectionQuotas {
                             var _ = finished.thenRun(() -> release(address));
                         }
                     });
-            updateAccepting();
+            listenerQuotas.forEach(ListenerQuota::updateAccepting);
             return true;
         }
 
@@ -204,8 +207,7 @@ final class ConnectionQuotas {
 
     Map<String, Integer> connectionsByListener() {
         var counts = new HashMap<String, Integer>();
-        listenerQuotas.forEach(quota ->
-                counts.merge(quota.listener.name(), quota.connectionCount.get(), Integer::sum));
+        byListener.forEach((name, count) -> counts.put(name, count.get()));
         return counts;
     }
 

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Test;
 class KafkaAgreementTest {
     /// Defaults that differ on purpose: the cluster can assign the node id, thread counts depend on
     /// the machine, socket buffers adapt, separate controllers are optional, and an unresponsive
-    /// node is fenced sooner. Uploads start sooner, on fewer threads.
+    /// node is fenced sooner. Uploads start sooner, on fewer threads. The listener is on loopback.
     private static final Set<String> DIFFERENT_DEFAULT =
             Set.of(
+                    "listeners",
                     "node.id",
                     "process.roles",
                     "group.coordinator.threads",

@@ -21,13 +21,13 @@ class ListenerParserTest {
     }
 
     @Test
-    void listensOnEveryInterfaceByDefault() {
+    void listensOnLoopbackByDefault() {
         assertThat(load().listeners())
                 .containsExactly(
                         new ListenerSpec(
                                 "PLAINTEXT",
                                 SecurityProtocol.PLAINTEXT,
-                                "",
+                                "localhost",
                                 9092,
                                 Optional.empty()));
     }

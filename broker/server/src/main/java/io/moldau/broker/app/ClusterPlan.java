@@ -30,7 +30,7 @@ public record ClusterPlan(
     ///   cluster with these settings
     /// @throws StartupException if the metadata directory cannot be read
     public static ClusterPlan of(BrokerConfig config) {
-        return of(config, StoredCluster.read(config));
+        return of(StoredCluster.reachableByPeers(config), StoredCluster.read(config));
     }
 
     /// As [#of(BrokerConfig)], without any I/O.

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.internode.StoredPeers;
 import io.moldau.quorum.bootstrap.StoredMembership;
 import io.moldau.quorum.common.QuorumStartException;
 import io.moldau.quorum.ratis.QuorumIdentity;
@@ -15,6 +16,25 @@ import java.util.OptionalInt;
 /// @param port the node's inter-node port when it became a member; empty if it started standalone
 ///   and no other node has requested to join
 public record StoredCluster(String clusterId, OptionalInt port) {
+    /// Returns the settings with which the node stays reachable for the members that its metadata
+    /// has on other machines, even if the settings no longer name them.
+    ///
+    /// @throws StartupException if the directory is unreadable or corrupt
+    public static BrokerConfig reachableByPeers(BrokerConfig config) {
+        if (!config.isOnLoopbackByDefault() || read(config).isEmpty()) {
+            return config;
+        }
+        try {
+            return StoredPeers.read(config.quorumDir()).includesOtherMachines()
+                    ? config.onAllInterfaces()
+                    : config;
+        } catch (QuorumStartException corrupt) {
+            throw StartupException.dataDirectory(corrupt.getMessage(), corrupt);
+        } catch (IOException unreadable) {
+            throw StartupException.unreadableMetadata(config.quorumDir(), unreadable);
+        }
+    }
+
     /// Reads the directory without changing it.
     ///
     /// @return empty if the node belongs to no cluster yet

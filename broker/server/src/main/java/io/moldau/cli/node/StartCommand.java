@@ -2,6 +2,7 @@ package io.moldau.cli.node;
 
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.StartOptions;
+import io.moldau.broker.app.StoredCluster;
 import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.broker.app.check.DataLocation;
 import io.moldau.broker.app.exit.StartupException;
@@ -98,7 +99,7 @@ public class StartCommand extends MoldauCommand {
         var service = ServiceStatus.ofThisProcess();
         var node =
                 BrokerNode.start(
-                        config,
+                        StoredCluster.reachableByPeers(config),
                         users,
                         Clock.system(),
                         StartOptions.of(shutdown::onAcceptingRequests, restore)

@@ -22,6 +22,9 @@ import org.slf4j.Logger;
 record StartupBanner(BrokerConfig config, BrokerNode node) {
     private static final long BYTES_PER_MB = 1 << 20;
 
+    private static final String LOOPBACK_ONLY =
+            "only this machine can connect; for other machines, start with --listen :9092 or set listeners";
+
     String text(CliSession session) {
         var lines = new ArrayList<String>();
         lines.add(
@@ -31,6 +34,9 @@ record StartupBanner(BrokerConfig config, BrokerNode node) {
         addLine(session, lines, "data", dataDirectories());
         addLine(session, lines, "cluster", cluster());
         addLine(session, lines, "clients", clients());
+        if (node.config().isOnLoopbackByDefault()) {
+            addLine(session, lines, "network", LOOPBACK_ONLY);
+        }
         node.adminUrl().ifPresent(url -> addLine(session, lines, "console", url));
         node.schemaRegistryUrl().ifPresent(url -> addLine(session, lines, "schemas", url));
         if (config.role() == NodeRole.CONTROLLER) {
@@ -62,6 +68,9 @@ record StartupBanner(BrokerConfig config, BrokerNode node) {
                 .addKeyValue("durable", durability())
                 .addKeyValue("memory", memory())
                 .log("serving");
+        if (node.config().isOnLoopbackByDefault()) {
+            logger.atInfo().log(LOOPBACK_ONLY);
+        }
         node.schemaRegistryUrl()
                 .ifPresent(url ->
                         logger.atInfo().addKeyValue("url", url).log("schema registry available"));

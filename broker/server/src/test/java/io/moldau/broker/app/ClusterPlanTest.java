@@ -9,11 +9,17 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
+import io.moldau.quorum.bootstrap.ClusterPeer;
+import io.moldau.quorum.bootstrap.InitialMembership;
+import io.moldau.quorum.bootstrap.StoredMembership;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,14 +71,15 @@ class ClusterPlanTest {
                         + " controller.quorum.bootstrap.servers=127.0.0.1:9093"
                         + " | 127.0.0.2:9093 | 127.0.0.1:9093",
                 COMBINED + " | :9094 | ''",
-                BROKER + " controller.quorum.voters=1@localhost:9093 | :9704 | localhost:9093",
+                BROKER
+                        + " controller.quorum.voters=1@localhost:9093 | localhost:9704 | localhost:9093",
                 BROKER
                         + " listeners=PLAINTEXT://:9704 controller.quorum.voters=1@h:1 | :9804 |"
                         + " h:1",
                 BROKER + THREE + " cluster.join=a | :9094 | a:9094",
-                ZOOKEEPER + " offsets.topic.replication.factor=1 | :9094 | ''",
+                ZOOKEEPER + " offsets.topic.replication.factor=1 | localhost:9094 | ''",
                 ZOOKEEPER + " offsets.topic.replication.factor=3 cluster.join=a | :9094 | a:9094",
-                "default.replication.factor=3 | :9094 | ''",
+                "default.replication.factor=3 | localhost:9094 | ''",
             })
     void derivesThePortAndThePeers(String settings, String listen, String peers) {
         var cluster = fresh(settings).config().cluster();
@@ -183,5 +190,27 @@ class ClusterPlanTest {
 
         assertThat(config.interBrokerListener().name()).isEqualTo("SSL");
         assertThat(config.cluster().listen()).hasToString("a:9094");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"192.0.2.1, ''", "127.0.0.1, localhost"})
+    void aNodeWithoutAJoinListStaysReachableForItsStoredPeers(
+            String peer, String host, @TempDir Path data) {
+        var self = new ClusterPeer(1, Uuid.randomUuid(), new HostPort("127.0.0.1", 9094));
+        var voters = List.of(self, new ClusterPeer(2, Uuid.randomUuid(), new HostPort(peer, 9095)));
+        var membership =
+                new StoredMembership.NodeMembership(
+                        1, new InitialMembership("cluster", voters), voters, self.address());
+        new StoredMembership(self.directoryId(), Optional.of(membership))
+                .write(data.resolve("quorum"));
+
+        var config =
+                ClusterPlan.of(
+                                BrokerConfig.load(
+                                        SettingSources.of(Map.of("log.dirs", data.toString()))))
+                        .config();
+
+        assertThat(config.listeners().getFirst().host()).isEqualTo(host);
+        assertThat(config.cluster().listen().host()).isEqualTo(host);
     }
 }

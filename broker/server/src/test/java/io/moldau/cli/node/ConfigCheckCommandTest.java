@@ -202,7 +202,7 @@ class ConfigCheckCommandTest {
         var json = new ObjectMapper().readTree(text(out));
         assertThat(json.get("error").asText()).contains("is a directory of Apache Kafka");
         assertThat(json.get("settings").findValuesAsText("setting")).contains("num.partitions");
-        assertThat(json.at("/ports/0/reachableFrom").asText()).isEqualTo("the network");
+        assertThat(json.at("/ports/0/reachableFrom").asText()).isEqualTo("this machine");
     }
 
     @Test

@@ -17,9 +17,9 @@ public final class NetworkSettings {
     public static final Setting LISTENERS =
             ofList(
                     "listeners",
-                    "PLAINTEXT://:9092",
+                    "PLAINTEXT://localhost:9092",
                     "The addresses that the node binds, as NAME://host:port separated by"
-                            + " commas; an empty host means all interfaces.");
+                            + " commas; an empty host means all interfaces. The default is PLAINTEXT://:9092 in the container image, and if an advertised address, cluster.listen or another node is not on loopback.");
     public static final Setting ADVERTISED_LISTENERS =
             withoutDefault(
                     "advertised.listeners",
