@@ -187,6 +187,46 @@ class HelmReleaseIT {
     }
 
     /// With `--reuse-values`, the values that the earlier chart lacks have no defaults.
+    @Test
+    void anUpgradeGivesThePodMonitorALoginThatLaterUpgradesKeep() throws Exception {
+        var type =
+                """
+                apiVersion: apiextensions.k8s.io/v1
+                kind: CustomResourceDefinition
+                metadata: {name: podmonitors.monitoring.coreos.com}
+                spec:
+                  group: monitoring.coreos.com
+                  scope: Namespaced
+                  names: {plural: podmonitors, kind: PodMonitor}
+                  versions:
+                    - name: v1
+                      served: true
+                      storage: true
+                      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                """;
+        kubectl.run("apply -f", Files.writeString(directory.resolve("pod-monitor.yaml"), type))
+                .assertSuccess();
+        kubectl.run("wait --for condition=Established crd/podmonitors.monitoring.coreos.com")
+                .assertSuccess();
+        kubectl.run("create namespace scraped").assertSuccess();
+        helm.run(
+                        "install moldau -n scraped --set image=moldau,tls.secret=tls,auth.adminSecret=admin,monitoring.podMonitor=true",
+                        RELEASED_CHART)
+                .assertSuccess();
+        var upgrade = "upgrade moldau -n scraped --reuse-values";
+        var readPassword = "get secret moldau-metrics -n scraped -o jsonpath={.data.password}";
+
+        finishJobs(helm.start(upgrade, CHART), "Succeeded").assertSuccess();
+        assertThat(jobs).containsSubsequence("scraper-login", "apply");
+        var password = kubectl.run(readPassword).assertSuccess();
+        finishJobs(helm.start(upgrade, CHART), "Succeeded").assertSuccess();
+
+        assertThat(jobs).doesNotContain("scraper-login");
+        assertThat(kubectl.run(readPassword).assertSuccess()).isNotEmpty().isEqualTo(password);
+        assertThat(kubectl.run("get podmonitor moldau -n scraped -o yaml").assertSuccess())
+                .contains("scheme: https", "name: moldau-metrics");
+    }
+
     private Tool.Result change(String values, String phaseOfJobs) throws Exception {
         return finishJobs(
                 helm.start("upgrade moldau -n rolling --reuse-values --set " + values, CHART),
