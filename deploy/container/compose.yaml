@@ -1,6 +1,6 @@
 # Three nodes that form a cluster automatically:
 #   docker compose -f deploy/container/compose.yaml up
-# Clients on the host use localhost:9091,localhost:9092,localhost:9093; clients in the Compose network use
+# Clients on the host use 127.0.0.1:9091,127.0.0.1:9092,127.0.0.1:9093; clients in the Compose network use
 # kafka1:19091,kafka2:19092,kafka3:19093. monitoring.yaml adds Prometheus and Grafana.
 # For clients on other machines, set DOCKER_HOST_IP to an address of the host. Anybody who reaches it has full access.
 services:

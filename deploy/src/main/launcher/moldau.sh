@@ -321,7 +321,6 @@ remove_agents() {
 
 # Disables authentication and TLS as Kafka does, but not if other JVM options configure them.
 default_jmx_options() {
-    others="$KAFKA_OPTS $MOLDAU_JVM_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS"
     case $others in
         *-Dcom.sun.management.config.file=*) return ;;
         *"$remote".authenticate=* | *"$remote".password.file=* | *"$remote".login.config=*) ;;
@@ -330,6 +329,22 @@ default_jmx_options() {
     case $others in
         *"$remote".ssl=* | *"$remote".ssl.need.client.auth=true*) ;;
         *) jmx="$jmx $remote.ssl=false" ;;
+    esac
+}
+
+# Succeeds unless the user configures the JVM's JMX agent, or names a host for clients on other machines. The published
+# ports of a container do not lead to its loopback interface.
+is_jmx_local() {
+    [ -z "$KAFKA_JMX_OPTS" ] || return 1
+    case $others in *-Dcom.sun.management.*) return 1 ;; esac
+    host=$KAFKA_JMX_HOSTNAME
+    for option in $others; do
+        case $option in -Djava.rmi.server.hostname=*) host=${option#*=} ;; esac
+    done
+    case $host in
+        '') return 0 ;;
+        localhost | 127.0.0.1 | ::1) [ "$MOLDAU_PACKAGE" != container ] ;;
+        *) return 1 ;;
     esac
 }
 
@@ -342,6 +357,7 @@ jmx_options() {
     done
     [ -n "$port$KAFKA_JMX_OPTS" ] || return 0
     remote=-Dcom.sun.management.jmxremote
+    others="$KAFKA_OPTS $MOLDAU_JVM_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS"
     jmx=$KAFKA_JMX_OPTS
     [ -n "$jmx" ] || default_jmx_options
     if [ -n "$port" ]; then
@@ -349,7 +365,11 @@ jmx_options() {
             echo "moldau: JMX_PORT or KAFKA_JMX_PORT is $port, which is not a port number; correct or unset it." >&2
             exit_for_setting
         fi
-        jmx="$remote.rmi.port=$port $jmx $remote.port=$port"
+        if is_jmx_local; then
+            jmx=-Dmoldau.jmx.port=$port
+        else
+            jmx="$remote.rmi.port=$port $jmx $remote.port=$port"
+        fi
     fi
     # Local tools find a JVM by its performance data. RMI requests a full garbage collection every hour.
     jmx="-XX:+UsePerfData -XX:+ExplicitGCInvokesConcurrent $jmx ${KAFKA_JMX_HOSTNAME:+-Djava.rmi.server.hostname=$KAFKA_JMX_HOSTNAME}"

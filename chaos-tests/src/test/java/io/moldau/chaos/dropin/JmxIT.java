@@ -11,9 +11,13 @@ import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -34,6 +38,8 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Monitoring tools on one node that is configured as they would configure Kafka.
@@ -79,6 +85,51 @@ class JmxIT {
                     "example.Missing is not used");
             assertThat(node.logText()).doesNotContain("has no effect", "The JMX port");
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aJmxPortAloneOpensNothingToTheNetwork() throws Exception {
+        // given
+        settings.put("JMX_PORT", Integer.toString(port));
+        settings.put("KAFKA_OPTS", "");
+
+        // when
+        try (var _ = start();
+                var jmx = connect()) {
+            // then
+            awaitValue(jmx, STATE, "Value", state -> state == 3);
+            var pid =
+                    jmx.getMBeanServerConnection()
+                            .getAttribute(new ObjectName("java.lang:type=Runtime"), "Pid");
+            assertThat(listeningAddresses(Path.of("/proc/" + pid)))
+                    .isNotEmpty()
+                    .allMatch(address -> address.contains("0100007F:"));
+        }
+    }
+
+    /// Returns the local addresses of the process's listening sockets, in the kernel's notation.
+    private static List<String> listeningAddresses(Path process) throws IOException {
+        var open = new HashSet<String>();
+        try (var descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
+            for (var descriptor : descriptors) {
+                try {
+                    open.add(Files.readSymbolicLink(descriptor).toString());
+                } catch (NoSuchFileException _) {
+                    // It was closed in the meantime.
+                }
+            }
+        }
+        var rows = new ArrayList<>(Files.readAllLines(process.resolve("net/tcp")));
+        if (Files.exists(process.resolve("net/tcp6"))) {
+            rows.addAll(Files.readAllLines(process.resolve("net/tcp6")));
+        }
+        return rows.stream()
+                .map(row -> row.strip().split("\\s+", -1))
+                .filter(cells ->
+                        cells[3].equals("0A") && open.contains("socket:[" + cells[9] + "]"))
+                .map(cells -> cells[1])
+                .toList();
     }
 
     @Test

@@ -157,6 +157,29 @@ class LauncherTest {
                         "-Djava.rmi.server.hostname=kafka-1");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', true",
+        "'', container, true",
+        "localhost, '', true",
+        "localhost, container, false"
+    })
+    void aJmxPortAloneIsOnLoopback(String host, String installedPackage, boolean isLocal)
+            throws Exception {
+        // given
+        fakeJava("jvm/jdk", "25.0.3");
+        environment.put("JMX_PORT", "9999");
+        environment.put("KAFKA_JMX_HOSTNAME", host);
+        environment.put("MOLDAU_PACKAGE", installedPackage);
+
+        // when
+        var options = run("start").lines();
+
+        // then
+        assertThat(options.contains("-Dmoldau.jmx.port=9999")).isEqualTo(isLocal);
+        assertThat(options.contains(JMX + "port=9999")).isNotEqualTo(isLocal);
+    }
+
     @Test
     void jmxOptionsReplaceTheUnauthenticatedDefaults() throws Exception {
         // given

@@ -14,11 +14,12 @@ import org.apache.kafka.common.metrics.JmxReporter;
 public final class JmxUsers {
     private JmxUsers() {}
 
-    /// Returns true if the node has a metrics reporter, a Java agent or the JVM's JMX agent.
+    /// Returns true if the node has a metrics reporter, a Java agent or a JMX port.
     public static boolean existAtStartup(BrokerConfig config) {
         for (var argument : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
             if (argument.startsWith("-javaagent:")
-                    || argument.startsWith("-Dcom.sun.management.")) {
+                    || argument.startsWith("-Dcom.sun.management.")
+                    || argument.startsWith("-D" + LoopbackJmx.PORT + "=")) {
                 return true;
             }
         }

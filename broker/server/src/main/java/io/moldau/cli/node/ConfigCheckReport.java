@@ -5,6 +5,7 @@ import io.moldau.broker.app.AuditSubsystem;
 import io.moldau.broker.app.PortAccess;
 import io.moldau.broker.app.StartPlan;
 import io.moldau.broker.app.StartProtectionCheck;
+import io.moldau.broker.app.StoredCluster;
 import io.moldau.broker.app.backup.BackupSetup;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.app.remote.AwsConventions;
@@ -68,7 +69,7 @@ record ConfigCheckReport(
         CliException failure = null;
         try {
             settings.addAll(BrokerConfig.classify(sources));
-            var config = BrokerConfig.load(sources);
+            var config = StoredCluster.reachableByPeers(BrokerConfig.load(sources));
             SecurityProviders.install(config);
             ports.addAll(PortAccess.ofListeners(config));
             AccessSettingsValidator.validate(config);

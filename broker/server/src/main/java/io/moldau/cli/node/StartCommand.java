@@ -5,9 +5,11 @@ import io.moldau.broker.app.StartOptions;
 import io.moldau.broker.app.StoredCluster;
 import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.broker.app.check.DataLocation;
+import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.jmx.LoopbackJmx;
 import io.moldau.broker.jmx.RemoteJmx;
 import io.moldau.broker.logging.Logging;
 import io.moldau.broker.setting.InvalidSettingException;
@@ -16,8 +18,10 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.env.Clock;
 import io.moldau.env.Environment;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.NativeLibraryDirectory;
 import io.moldau.log.batch.Codecs;
+import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +90,25 @@ public class StartCommand extends MoldauCommand {
         }
     }
 
+    private static void openJmxPort() {
+        var port = Integer.getInteger(LoopbackJmx.PORT);
+        if (port == null) {
+            return;
+        }
+        try {
+            LoopbackJmx.start(port);
+        } catch (IOException failed) {
+            throw new CliException(
+                    ExitReason.ADDRESS_IN_USE.exitCode(),
+                    "The JMX port %s cannot be opened (%s); free it, or change JMX_PORT."
+                            .formatted(port, FailureCauses.rootCause(failed).getMessage()));
+        }
+        LOGGER.atInfo()
+                .addKeyValue("port", port)
+                .log(
+                        "JMX is available on loopback; for other machines, set KAFKA_JMX_OPTS with authentication");
+    }
+
     /// Runs the node until it fails or the process is stopped.
     protected final void serve(BrokerConfig config, @Nullable RestoreOptions restore) {
         NativeLibraryDirectory.select(
@@ -93,6 +116,7 @@ public class StartCommand extends MoldauCommand {
         var users = initialUsers.users(System.getenv());
         config.warnings().forEach(warning -> LOGGER.atWarn().log(warning));
         RemoteJmx.warning(System.getProperties()).ifPresent(LOGGER::warn);
+        openJmxPort();
         var _ = VirtualThreadWatchdog.start();
         var shutdown = new ShutdownOnSignal();
         shutdown.install();
