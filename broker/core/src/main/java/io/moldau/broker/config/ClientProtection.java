@@ -25,8 +25,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record ClientProtection(Set<String> gaps) {
     private enum Kind {
-        AUTHENTICATION("authentication", "a login on any listener", "a login on the listener "),
-        ENCRYPTION("encryption", "TLS on any listener", "TLS on the listener "),
+        AUTHENTICATION("authentication", "a listener with a login", "a login on the listener "),
+        ENCRYPTION("encryption", "a listener with TLS", "TLS on the listener "),
         AUTHORIZER("authorizer", "an authorizer (authorizer.class.name)", ""),
         DENY_BY_DEFAULT(
                 "deny-by-default",
