@@ -4,6 +4,7 @@ import io.moldau.broker.api.Actor;
 import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.quota.ClientQuotas;
+import io.moldau.broker.security.ClientCertificate;
 import io.moldau.broker.security.ListenerSecurity;
 import io.moldau.broker.security.SaslAuthenticator;
 import io.moldau.broker.traffic.ClientObserver.ConnectionEvent;
@@ -60,6 +61,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private static final int FEW_REQUESTS = 16;
 
     private final ListenerSecurity security;
+    private final Optional<ClientCertificate> certificate;
     private final RequestDecoder decoder;
     private final SharedResources resources;
     private final ConnectionWork work;
@@ -82,6 +84,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private volatile RequestPipeline requests;
     private int requestsInTurn;
     private boolean awaitsTurn;
+    private boolean isRevoked;
 
     ConnectionHandler(
             ListenerSecurity security,
@@ -90,6 +93,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
             SharedResources resources,
             NetConfig config) {
         this.security = security;
+        this.certificate = security.newClientCertificate();
         this.decoder = decoder;
         this.resources = resources;
         this.work = new ConnectionWork(channel.eventLoop(), resources.workers());
@@ -160,6 +164,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
 
     /// Handles the completion of the TLS handshake.
     void onTlsHandshake(SSLSession session) {
+        certificate.ifPresent(client -> client.onHandshake(session));
         connection
                 .saslAuthenticator()
                 .ifPresentOrElse(
@@ -215,6 +220,38 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     private void onAuthenticated(KafkaPrincipal principal) {
         setPrincipal(principal);
         frames.setFrameBytesMax(requestBytesMax);
+        // The credential may have changed during the exchange, where RevocationMonitor ignores it.
+        // Unlike a failed login, a closed connection makes the client try again.
+        if (connection.saslAuthenticator().orElseThrow().isRevoked()) {
+            revoke();
+        }
+    }
+
+    /// Called by the thread of [RevocationMonitor]. A client whose OAuth token has expired may
+    /// re-authenticate, and cannot start other requests, so only a waiting fetch is ended.
+    void closeIfRevoked() {
+        var client = connection;
+        if (client == null) {
+            return;
+        }
+        var sasl = client.saslAuthenticator();
+        var request = oldestRequest();
+        if (sasl.filter(SaslAuthenticator::isRevoked).isPresent()
+                || certificate.filter(ClientCertificate::isRevoked).isPresent()
+                || (request != null
+                        && request.fetchesRecords()
+                        && sasl.filter(SaslAuthenticator::hasExpiredCredential).isPresent())) {
+            var _ = work.offer(this::revoke);
+        }
+    }
+
+    private void revoke() {
+        if (!isRevoked) {
+            isRevoked = true;
+            var request = requests.oldest();
+            requests.discardPending();
+            shutdown.revoke(request != null && request.mayChangeCredentials());
+        }
     }
 
     /// Returns a future that completes when the channel is closed and all of its requests have

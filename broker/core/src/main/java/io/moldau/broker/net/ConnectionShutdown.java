@@ -20,6 +20,7 @@ import org.slf4j.event.Level;
 final class ConnectionShutdown {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionShutdown.class);
     private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
+    private static final RateLimitedLogger REVOCATIONS = new RateLimitedLogger(LOGGER, Level.INFO);
 
     private static final long STOP_CHECK_INTERVAL_MS = 50;
     private static final int STOP_CHECKS_MAX = 40;
@@ -126,6 +127,28 @@ final class ConnectionShutdown {
         gate.end();
         frames.close();
         onAllRead();
+    }
+
+    /// Closes the connection because its credential is no longer valid. No further input is read.
+    ///
+    /// @param sendsResponse whether the request in flight still gets its response
+    void revoke(boolean sendsResponse) {
+        REVOCATIONS
+                .event()
+                .addKeyValue("client", ctx.channel().remoteAddress())
+                .addKeyValue("listener", connection.listener())
+                .addKeyValue("principal", connection.principal())
+                .log(
+                        "closing the connection: its credential was removed or changed, or has expired");
+        gate.end();
+        if (sendsResponse) {
+            frames.close();
+            onAllRead();
+        } else {
+            responses.flush(); // The response to the change may have just been written.
+            endOutput();
+            abort();
+        }
     }
 
     /// Closes the connection because a response cannot be sent. The client must not mistake a later

@@ -115,6 +115,20 @@ final class InFlightRequest {
         return api == ApiKeys.JOIN_GROUP || api == ApiKeys.SYNC_GROUP;
     }
 
+    /// Returns true for the requests with which a client can change its own credential. An envelope
+    /// can hold a request of the admin API.
+    boolean mayChangeCredentials() {
+        var api = context.apiKey();
+        return api == ApiKeys.ALTER_USER_SCRAM_CREDENTIALS
+                || api == ApiKeys.ALTER_CONFIGS
+                || api == ApiKeys.INCREMENTAL_ALTER_CONFIGS
+                || api == ApiKeys.ENVELOPE;
+    }
+
+    boolean fetchesRecords() {
+        return context.apiKey() == ApiKeys.FETCH || context.apiKey() == ApiKeys.SHARE_FETCH;
+    }
+
     /// Called if the handler has returned without a response. The APIs that continue on a shard
     /// mark the end of their local time there.
     void markWaiting() {

@@ -37,6 +37,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /// Runs all client listeners of a node. Their connections run on event loops that the caller owns,
 /// which are the node's shards.
@@ -62,6 +63,7 @@ public final class SocketServer implements AutoCloseable {
     private final RequestDecoder decoder;
     private final SharedResources resources;
     private final ConnectionMonitor monitor;
+    private final RevocationMonitor revocations;
     private final ClosedClients closedClients = new ClosedClients();
     private final ConnectionQuotas connectionQuotas;
     private final ClientQuotas quotas;
@@ -107,6 +109,7 @@ public final class SocketServer implements AutoCloseable {
         this.resources = open.resources;
         this.allocator = open.allocator;
         this.monitor = open.monitor;
+        this.revocations = new RevocationMonitor(connections.values());
         this.connectionQuotas = new ConnectionQuotas(ConnectionLimits.of(config));
         this.io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         this.loops = loops;
@@ -132,6 +135,10 @@ public final class SocketServer implements AutoCloseable {
         } catch (BindFailedException e) {
             server.close();
             throw e;
+        }
+        if (config.listeners().stream()
+                .anyMatch(each -> each.security().get().protocol() != SecurityProtocol.PLAINTEXT)) {
+            server.revocations.start();
         }
         server.acceptor.scheduleWithFixedDelay(
                 () -> {
@@ -286,6 +293,11 @@ public final class SocketServer implements AutoCloseable {
                 channel.eventLoop().execute(() -> handler.closeIfWaitingFor(ms)));
     }
 
+    /// Ends the connections whose credentials are no longer valid. Does not block.
+    public void disconnectRevokedClients() {
+        revocations.checkNow();
+    }
+
     /// Ends all client connections, and closes new ones at once until [#resume()].
     public void suspend() {
         suspended = true;
@@ -376,6 +388,7 @@ public final class SocketServer implements AutoCloseable {
 
     /// Closes the listeners and ends all connections, without waiting for their event loops.
     public void closeAbruptly() {
+        revocations.close();
         if (!acceptor.isShuttingDown()) {
             servers.forEach(server -> server.close().awaitUninterruptibly());
             accepted.disconnectAll().join();
@@ -401,6 +414,7 @@ public final class SocketServer implements AutoCloseable {
 
         listenerShards.forEach(Shards::close);
         handshakeExecutor.shutdown();
+        revocations.close();
     }
 
     public Optional<InetAddress> addressWithMostConnections() {

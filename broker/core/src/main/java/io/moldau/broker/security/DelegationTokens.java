@@ -90,6 +90,12 @@ public final class DelegationTokens {
         return new TokenCredential(token, credential(mechanism, token));
     }
 
+    /// Returns false if the token has been removed or has expired.
+    boolean isValid(String tokenId) {
+        var token = image.get().tokens().get(tokenId);
+        return token != null && !token.hasExpired(clock.wallMs());
+    }
+
     private static ScramCredential deriveCredential(String mechanism, String password) {
         try {
             return new ScramFormatter(ScramMechanism.forMechanismName(mechanism))

@@ -6,6 +6,7 @@ import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.Clock;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,7 @@ import org.apache.kafka.common.security.auth.PlaintextAuthenticationContext;
 import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -203,6 +205,41 @@ public final class ListenerSecurity {
                                         server, protocol, client, listener, session),
                         onAuthenticated,
                         clock));
+    }
+
+    /// Creates the holder of a new connection's certificate; empty on a listener without TLS or
+    /// with a plug-in for it.
+    public Optional<ClientCertificate> newClientCertificate() {
+        return trustStore()
+                .map(initial -> new ClientCertificate(initial, () -> latest.get().trustStore()));
+    }
+
+    private Optional<TrustStore> trustStore() {
+        return tls.flatMap(ListenerTls::trustStore);
+    }
+
+    /// Returns who can log in on this listener.
+    public Logins logins() {
+        var scram = new HashSet<String>();
+        var names = new HashSet<String>();
+        boolean hasOthers = principals.executor().isPresent();
+        boolean hasSubjects = false;
+        for (var mechanism : mechanisms()) {
+            names.addAll(mechanism.plainUsers());
+            hasOthers |= !mechanism.hasKnownUsers();
+            if (ScramMechanism.isScram(mechanism.name())) {
+                scram.add(mechanism.name());
+            }
+        }
+        if (sasl.isEmpty()) {
+            var clientAuth = tls.map(ListenerTls::clientAuth).orElse("none");
+            if (!clientAuth.equals("required")) {
+                names.add(KafkaPrincipal.ANONYMOUS.getName());
+            }
+            hasSubjects = clientAuth.equals("required") || clientAuth.equals("requested");
+            hasOthers |= hasSubjects && !tls.orElseThrow().keepsSubjects();
+        }
+        return new Logins(scram, names, hasSubjects, hasOthers);
     }
 
     /// The principal of a connection to a PLAINTEXT listener. Never blocks.

@@ -15,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,11 @@ public final class ListenerTls implements AutoCloseable {
             List.of("ssl.keystore.location", KeyStores.KEY_LOCATION, "ssl.truststore.location");
 
     /// @param certificates those of the private keys; empty if a plug-in does not expose them
-    private record Loaded(SslEngineFactory factory, List<X509Certificate> certificates) {}
+    /// @param trusted empty if a plug-in may decide which clients are trusted
+    private record Loaded(
+            SslEngineFactory factory,
+            List<X509Certificate> certificates,
+            Optional<TrustStore> trusted) {}
 
     private final ListenerContext listener;
     private final AuthenticationPluginExecutor executor;
@@ -110,7 +115,12 @@ public final class ListenerTls implements AutoCloseable {
             if (certificates.isEmpty() && !usesPlugins()) {
                 throw new KeyStoreException("the key store contains no private key");
             }
-            return new Loaded(factory, certificates);
+            return new Loaded(
+                    factory,
+                    certificates,
+                    usesPlugins()
+                            ? Optional.empty()
+                            : Optional.of(new TrustStore(factory.truststore())));
         } catch (GeneralSecurityException | RuntimeException | Error failure) {
             Utils.closeQuietly(factory, "SSL engine factory");
             throw failure;
@@ -132,6 +142,20 @@ public final class ListenerTls implements AutoCloseable {
     /// The threads for the tasks of a handshake, if these call a plug-in's key or trust manager.
     public Optional<Executor> handshakeExecutor() {
         return usesPlugins() ? Optional.of(executor) : Optional.empty();
+    }
+
+    Optional<TrustStore> trustStore() {
+        return loaded.trusted();
+    }
+
+    /// Returns the value of `ssl.client.auth`, in lower case.
+    String clientAuth() {
+        return String.valueOf(listener.settings().get("ssl.client.auth")).toLowerCase(Locale.ROOT);
+    }
+
+    /// Whether the name of a client's principal is the subject of its certificate.
+    boolean keepsSubjects() {
+        return "DEFAULT".equals(listener.settings().get("ssl.principal.mapping.rules"));
     }
 
     /// Whether this instance can serve `changed` too.

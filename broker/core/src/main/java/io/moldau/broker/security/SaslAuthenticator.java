@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import javax.security.sasl.SaslException;
@@ -89,6 +90,10 @@ public final class SaslAuthenticator {
         record Rejected(Errors error, String message, String reason) implements Result {}
     }
 
+    /// The credential of the last successful exchange.
+    private record Credential(
+            String mechanism, Predicate<ServerMechanism> validity, Optional<Long> expiryMs) {}
+
     private static final String NO_EXCHANGE_MESSAGE =
             "No SASL exchange is in progress: send SaslHandshake first.";
 
@@ -101,6 +106,7 @@ public final class SaslAuthenticator {
     private State state = new State.Initial();
     private String lastMechanism = "";
     private String claimedUser = "";
+    private volatile @Nullable Credential credential;
 
     /// @param listener supplies the current SASL configuration, so that re-authentication fails for
     ///   credentials that have been removed
@@ -140,6 +146,21 @@ public final class SaslAuthenticator {
 
     public boolean isAuthenticated() {
         return state instanceof State.Authenticated;
+    }
+
+    /// Returns true if the client has authenticated with a credential or a mechanism that has since
+    /// been removed or changed, or with a delegation token that has expired. Thread-safe.
+    public boolean isRevoked() {
+        var used = credential;
+        return used != null
+                && listener.get().mechanism(used.mechanism()).filter(used.validity()).isEmpty();
+    }
+
+    /// Returns true if the client's credential has expired. It may still re-authenticate with
+    /// another one. Thread-safe.
+    public boolean hasExpiredCredential() {
+        var used = credential;
+        return used != null && used.expiryMs().filter(ms -> ms < clock.wallMs()).isPresent();
     }
 
     /// Returns true if the client has a session that never expires, and therefore cannot
@@ -248,6 +269,7 @@ public final class SaslAuthenticator {
                         step.principal().get(),
                         mechanism,
                         sessionMs.map(ms -> clock.monotonicNanos() + MILLISECONDS.toNanos(ms)));
+        credential = new Credential(mechanism, step.validity(), step.expiryMs());
         onAuthenticated.accept(step.principal().get());
         return new Result.Token(step.challenge(), sessionMs.orElse(0L));
     }

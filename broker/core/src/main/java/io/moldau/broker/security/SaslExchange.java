@@ -8,6 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
@@ -23,11 +24,13 @@ final class SaslExchange {
     /// @param challenge the bytes for the client; null if there are none
     /// @param principal empty while more tokens are needed
     /// @param expiryMs when the client's credential expires, in milliseconds since the epoch
+    /// @param validity see [ServerMechanism#validityOf]
     @SuppressWarnings("ArrayRecordComponent") // Steps are never compared.
     record Step(
             byte @Nullable [] challenge,
             Optional<KafkaPrincipal> principal,
-            Optional<Long> expiryMs) {}
+            Optional<Long> expiryMs,
+            Predicate<ServerMechanism> validity) {}
 
     private static final int USER_BYTES_MAX = 1_024;
 
@@ -104,7 +107,7 @@ final class SaslExchange {
             var challenge = server.evaluateResponse(token);
             continues = !server.isComplete();
             return continues
-                    ? new Step(challenge, Optional.empty(), Optional.empty())
+                    ? new Step(challenge, Optional.empty(), Optional.empty(), _ -> false)
                     : lastStep(server, challenge);
         } finally {
             if (!continues) {
@@ -123,6 +126,10 @@ final class SaslExchange {
         var expiryMs =
                 completed.getNegotiatedProperty(
                         CREDENTIAL_LIFETIME_MS_SASL_NEGOTIATED_PROPERTY_KEY);
-        return new Step(challenge, Optional.of(principal), Optional.ofNullable((Long) expiryMs));
+        return new Step(
+                challenge,
+                Optional.of(principal),
+                Optional.ofNullable((Long) expiryMs),
+                mechanism.validityOf(completed));
     }
 }

@@ -4,7 +4,10 @@ import io.moldau.metadata.TokenImage;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
@@ -154,6 +157,32 @@ final class ScramServer implements SaslServer {
     /// Returns the client's delegation token, or null if the client authenticates with a password.
     @Nullable TokenImage token() {
         return challenge == null ? null : challenge.token();
+    }
+
+    /// Returns a thread-safe test of whether the credential that the client has proved is still
+    /// valid.
+    BooleanSupplier validity() {
+        var proved = Objects.requireNonNull(challenge);
+        return proved.token() == null
+                ? isStored(
+                        users,
+                        mechanism.mechanismName(),
+                        proved.name(),
+                        proved.credential().storedKey())
+                : isValid(tokens, proved.name());
+    }
+
+    // These are static, so that a connection does not retain its exchange.
+    private static BooleanSupplier isStored(
+            ScramUsers users, String mechanism, String user, byte[] storedKey) {
+        return () -> {
+            var current = users.find(mechanism, user);
+            return current != null && Arrays.equals(current.storedKey(), storedKey);
+        };
+    }
+
+    private static BooleanSupplier isValid(DelegationTokens tokens, String tokenId) {
+        return () -> tokens.isValid(tokenId);
     }
 
     @Override

@@ -9,10 +9,14 @@ import java.net.InetAddress;
 import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Predicate;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -44,8 +48,10 @@ import org.slf4j.LoggerFactory;
 /// Source: KIP-43 (custom mechanisms), KIP-86 (callback handlers).
 final class ServerMechanism implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ServerMechanism.class);
+    private static final String USER_OPTION = "user_";
 
     private final MechanismConfig config;
+    private final Map<String, Object> plainPasswords;
     private final AuthenticationPluginExecutor executor;
     private final Deque<AutoCloseable> plugins = new ConcurrentLinkedDeque<>();
     private final ServerFactory serverFactory;
@@ -54,6 +60,7 @@ final class ServerMechanism implements AutoCloseable {
     /// @throws InvalidSettingException if a plug-in or the login fails
     ServerMechanism(MechanismConfig config, ScramUsers users, DelegationTokens tokens) {
         this.config = config;
+        plainPasswords = plainPasswords(config);
         executor = config.listener().newExecutor();
         var failed =
                 "Listener %s cannot enable %s".formatted(config.listener().name(), config.name());
@@ -108,7 +115,7 @@ final class ServerMechanism implements AutoCloseable {
                         .filter(entry ->
                                 entry.getLoginModuleName().equals(ScramLoginModule.class.getName()))
                         .flatMap(entry -> entry.getOptions().keySet().stream())
-                        .anyMatch(option -> option.startsWith("user_"));
+                        .anyMatch(option -> option.startsWith(USER_OPTION));
         if (listsUsers) {
             LOGGER.atWarn()
                     .addKeyValue("listener", config.listener().name())
@@ -221,6 +228,47 @@ final class ServerMechanism implements AutoCloseable {
 
     String name() {
         return config.name();
+    }
+
+    /// Returns a thread-safe test of whether the credential of a completed exchange is still valid,
+    /// given the mechanism as it is configured then. A plug-in's credentials cannot be tested.
+    Predicate<ServerMechanism> validityOf(SaslServer completed) {
+        if (completed instanceof ScramServer scram) {
+            var validity = scram.validity();
+            return _ -> validity.getAsBoolean();
+        }
+        if (completed instanceof PlainSaslServer) {
+            var user = completed.getAuthorizationID();
+            var password = plainPasswords.get(user);
+            return current -> Objects.equals(password, current.plainPasswords.get(user));
+        }
+        return _ -> true;
+    }
+
+    /// Returns the users that the JAAS entry of PLAIN lists.
+    Set<String> plainUsers() {
+        return plainPasswords.keySet();
+    }
+
+    /// Whether the users are those of the cluster metadata or of the JAAS entry, and no others.
+    boolean hasKnownUsers() {
+        return !mayBlock;
+    }
+
+    private static Map<String, Object> plainPasswords(MechanismConfig config) {
+        var passwords = new HashMap<String, Object>();
+        if (config.name().equals(MechanismNames.PLAIN)) {
+            for (var entry : config.jaas()) {
+                entry.getOptions()
+                        .forEach((option, password) -> {
+                            if (option.startsWith(USER_OPTION)) {
+                                passwords.putIfAbsent(
+                                        option.substring(USER_OPTION.length()), password);
+                            }
+                        });
+            }
+        }
+        return passwords;
     }
 
     /// Whether this instance can serve `changed` too.

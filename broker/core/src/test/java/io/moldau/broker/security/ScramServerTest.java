@@ -18,10 +18,11 @@ class ScramServerTest {
 
     private final ScramFormatter formatter = new ScramFormatter(MECHANISM);
     private final ScramCredential credential = formatter.generateCredential("secret", 4096);
+    private ScramCredential stored = credential;
     private final ScramServer server =
             new ScramServer(
                     MECHANISM,
-                    (_, name) -> name.equals("shop") ? credential : null,
+                    (_, name) -> name.equals("shop") ? stored : null,
                     TestSecurity.noTokens());
 
     ScramServerTest() throws Exception {}
@@ -60,6 +61,16 @@ class ScramServerTest {
         assertThat(server.isComplete()).isTrue();
         assertThat(server.getAuthorizationID()).isEqualTo("shop");
         assertThat(new String(serverFinal, StandardCharsets.UTF_8)).startsWith("v=");
+    }
+
+    @Test
+    void aCredentialThatIsReplacedDuringTheExchangeIsNotValid() throws Exception {
+        var challenge = challenge();
+        stored = formatter.generateCredential("another", 4096);
+
+        server.evaluateResponse(proof(challenge, nonce(challenge), "secret"));
+
+        assertThat(server.validity().getAsBoolean()).isFalse();
     }
 
     /// librdkafka sends this until 2.6.1.

@@ -23,6 +23,7 @@ import io.moldau.broker.shard.Shards;
 import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.env.MemoryBudget;
 import io.moldau.env.MemoryUse;
+import io.moldau.metadata.ClusterImage;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,12 @@ record NetworkSubsystem(
                         auditor);
         node.settings().onBrokerConfigChanged(_ -> server.setConnectionLimits(current.get()));
         server.setConnectionLimits(current.get()); // The settings may have changed meanwhile.
+        node.quorum()
+                .onPublished((before, after) -> {
+                    if (mayRevokeCredentials(before, after)) {
+                        server.disconnectRevokedClients();
+                    }
+                });
         shards.all()
                 .getFirst()
                 .repeat(() -> COUNT_INTERVAL_MS, () -> countConnections(node, server));
@@ -73,6 +80,11 @@ record NetworkSubsystem(
                 quotas,
                 new HeaviestClients(node, server),
                 node.memory());
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Images share the parts that did not change.
+    private static boolean mayRevokeCredentials(ClusterImage before, ClusterImage after) {
+        return before.users() != after.users() || before.tokens() != after.tokens();
     }
 
     private static void countConnections(NodeContext node, SocketServer server) {
