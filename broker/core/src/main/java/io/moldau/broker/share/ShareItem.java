@@ -54,6 +54,17 @@ public final class ShareItem {
         acknowledgeError = error;
     }
 
+    /// Replaces the acquired records with an error. They stay acquired until the session ends or
+    /// their locks expire.
+    public void withhold(Errors error) {
+        var records = takeSlice();
+        if (records != null) {
+            records.release();
+        }
+        acquired = List.of();
+        fetchError = ShareError.of(error);
+    }
+
     public PartitionId id() {
         return id;
     }

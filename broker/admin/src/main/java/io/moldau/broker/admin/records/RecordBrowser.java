@@ -105,9 +105,20 @@ public final class RecordBrowser {
         var read = new RecordRead(call, topic, query, selection, null);
         while (read.isAtTail() && System.nanoTime() - deadlineNanos < 0) {
             Thread.sleep(POLL_INTERVAL_MS);
-            read = new RecordRead(call, topic, query.continuedAt(read.cursor()), selection, null);
+            var next =
+                    new RecordRead(call, topic, query.continuedAt(read.cursor()), selection, null);
+            if (mayBeRevoked(call)) {
+                break; // The page is empty, and the client's next request is authenticated again.
+            }
+            read = next;
         }
         return read;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Images share the parts that did not change.
+    private static boolean mayBeRevoked(ApiCall call) {
+        var current = call.cluster().image();
+        return current.users() != call.image().users() || current.tokens() != call.image().tokens();
     }
 
     /// Reads the records that a replica has kept after an election that lost them.

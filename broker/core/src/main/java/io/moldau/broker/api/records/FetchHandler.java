@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -132,6 +133,14 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             ReadableTopics allowed) {
         int quotaBytes = Math.max(1, context.connection().fetchQuota().availableBytes());
         int bytesMax = Math.min(request.maxBytes(), Math.min(responseBytesMax, quotaBytes));
+        var before = replicaManager.image();
+        var acls = before.acls();
+        var users = before.users();
+        UnaryOperator<List<FetchItem>> recheck =
+                fetched ->
+                        allowed.mayHaveChanged(acls, users, replicaManager.image())
+                                ? withoutUnreadable(context, plan, fetched, allowed)
+                                : fetched;
         var items = itemsOf(context, request, plan, allowed, bytesMax);
         return anyMustWait(items)
                 ? awaitAll(plan, items)
@@ -141,8 +150,26 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                                         request,
                                         plan,
                                         itemsOf(context, request, plan, allowed, bytesMax),
-                                        bytesMax))
-                : read(context, request, plan, items, bytesMax);
+                                        bytesMax,
+                                        recheck))
+                : read(context, request, plan, items, bytesMax, recheck);
+    }
+
+    /// A fetch can wait for as long as its client wants, and must not return the records of a topic
+    /// that the client has lost meanwhile.
+    private List<FetchItem> withoutUnreadable(
+            RequestContext context,
+            FetchPlan.Read plan,
+            List<FetchItem> fetched,
+            ReadableTopics allowed) {
+        var items = new ArrayList<>(fetched);
+        for (int i = 0; i < items.size(); i++) {
+            if (items.get(i).error() != Errors.TOPIC_AUTHORIZATION_FAILED
+                    && !isReadable(context, plan.targets().get(i), allowed)) {
+                items.set(i, FetchItem.unauthorized()).releaseSlice();
+            }
+        }
+        return items;
     }
 
     private Set<String> topicsOf(FetchPlan.Read plan) {
@@ -241,7 +268,8 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
             FetchRequestData request,
             FetchPlan.Read plan,
             List<FetchItem> items,
-            int bytesMax) {
+            int bytesMax,
+            UnaryOperator<List<FetchItem>> recheck) {
         var connection = context.connection();
         var topicId = items.isEmpty() ? null : items.getFirst().topicId();
         if (topicId != null) {
@@ -265,7 +293,7 @@ public final class FetchHandler implements RequestHandler<FetchRequestData, Fetc
                 .thenApplyAsync(
                         fetched ->
                                 new ResponseBuilder(context, request, plan, bytesMax)
-                                        .build(fetched),
+                                        .build(recheck.apply(fetched)),
                         isLarge(plan) ? connection.workers() : Runnable::run);
     }
 

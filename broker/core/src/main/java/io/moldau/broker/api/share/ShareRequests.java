@@ -69,6 +69,8 @@ public record ShareRequests(
         var workTime = connection.workTime();
         Function<ReadableTopics, CompletableFuture<List<ShareItem>>> submit =
                 allowed -> {
+                    var acls = replicaManager.image().acls();
+                    var users = replicaManager.image().users();
                     var items = itemsOf(context, fetched, acknowledged, allowed);
                     var job =
                             manager.submit(
@@ -81,6 +83,9 @@ public record ShareRequests(
                     return job.result()
                             .thenApply(_ -> {
                                 deregister.run();
+                                if (allowed.mayHaveChanged(acls, users, replicaManager.image())) {
+                                    withholdUnreadable(context, items, allowed);
+                                }
                                 return items;
                             });
                 };
@@ -91,6 +96,17 @@ public record ShareRequests(
                         ? authorization.thenCompose(submit)
                         : authorization.thenComposeAsync(submit, connection.requestExecutor());
         return isClosing ? done.whenComplete((_, _) -> manager.release(session)) : done;
+    }
+
+    /// The client may have lost a topic while its request waited.
+    private void withholdUnreadable(
+            RequestContext context, List<ShareItem> items, ReadableTopics allowed) {
+        for (var item : items) {
+            var topic = replicaManager.image().topicName(item.id().topicId());
+            if (!item.acquired().isEmpty() && topic != null && !allowed.contains(context, topic)) {
+                item.withhold(Errors.TOPIC_AUTHORIZATION_FAILED);
+            }
+        }
     }
 
     private Set<String> topicsOf(List<PartitionId> fetched, Set<PartitionId> acknowledged) {

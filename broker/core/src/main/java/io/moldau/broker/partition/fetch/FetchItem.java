@@ -509,7 +509,7 @@ public final class FetchItem {
         }
     }
 
-    void releaseSlice() {
+    public void releaseSlice() {
         if (slice != null) {
             slice.release();
             slice = null;
