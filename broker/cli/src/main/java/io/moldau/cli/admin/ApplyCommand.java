@@ -203,12 +203,16 @@ public final class ApplyCommand extends FormattedCommand {
                                 EntryType.ACLS,
                                 principal,
                                 () -> replaceAcls(admin, principal, acls))));
-        passwordsByUser.forEach((user, password) ->
-                steps.add(
-                        new Step(
-                                EntryType.PASSWORD,
-                                user,
-                                () -> setPassword(admin, user, password))));
+        // The passwords come last, because a new one for this client closes its connections.
+        var passwords = new PasswordBatch(admin, passwordsByUser);
+        passwordsByUser
+                .keySet()
+                .forEach(user ->
+                        steps.add(
+                                new Step(
+                                        EntryType.PASSWORD,
+                                        user,
+                                        () -> setPassword(admin, user, passwords))));
         return steps;
     }
 
@@ -288,7 +292,7 @@ public final class ApplyCommand extends FormattedCommand {
         }
     }
 
-    private void setPassword(Admin admin, String user, String password) throws Exception {
+    private void setPassword(Admin admin, String user, PasswordBatch passwords) throws Exception {
         if (dryRun) {
             ApplyPrediction.checkAlter(admin);
             boolean exists = admin.describeUserScramCredentials().users().get().contains(user);
@@ -299,7 +303,7 @@ public final class ApplyCommand extends FormattedCommand {
             reportChange(EntryType.PASSWORD, user, message.formatted(user));
             return;
         }
-        UsersCommand.upsertCredentials(user, password, UsersCommand.ALL_MECHANISMS, admin);
+        passwords.await(user);
         reportChange(EntryType.PASSWORD, user, "Set the password of %s.".formatted(user));
     }
 

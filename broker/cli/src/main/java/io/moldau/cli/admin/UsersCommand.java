@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -48,7 +49,7 @@ public final class UsersCommand extends CommandGroup {
                 .toList();
     }
 
-    static void upsertCredentials(
+    private static void upsertCredentials(
             String name, String password, List<ScramMechanism> mechanisms, Admin admin)
             throws Exception {
         var alterations = new ArrayList<UserScramCredentialAlteration>();
@@ -125,7 +126,8 @@ public final class UsersCommand extends CommandGroup {
 
     @Command(
             name = "password",
-            description = "Change a user's password. The old password stops working immediately.")
+            description =
+                    "Change a user's password. Connections that have used the old one are closed.")
     static final class ChangePassword extends AdminCommand {
         @Parameters(paramLabel = "NAME", description = "user name")
         private String name;
@@ -143,23 +145,42 @@ public final class UsersCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "remove", description = "Remove users and their credentials.")
+    @Command(
+            name = "remove",
+            description = "Remove users with their delegation tokens, and close their connections.")
     static final class RemoveUsers extends AdminCommand {
         @Parameters(paramLabel = "NAME", arity = "1..*", description = "user names")
         private List<String> names;
 
         @Override
         protected void run(Admin admin) throws Exception {
-            for (var name : names) {
-                var alterations = new ArrayList<UserScramCredentialAlteration>();
+            // One request, because the removal of this client's user closes its connections.
+            var deletions = new ArrayList<UserScramCredentialAlteration>();
+            var distinct = names.stream().distinct().toList();
+            for (var name : distinct) {
                 for (var mechanism : mechanisms(name, admin)) {
-                    alterations.add(new UserScramCredentialDeletion(name, mechanism));
+                    deletions.add(new UserScramCredentialDeletion(name, mechanism));
                 }
-                if (alterations.isEmpty()) {
-                    throw unknownUser(name);
+            }
+            if (deletions.isEmpty()) {
+                throw unknownUser(names.getFirst());
+            }
+            var results = admin.alterUserScramCredentials(deletions).values();
+            var failures = new ArrayList<Exception>();
+            for (var name : distinct) {
+                if (!results.containsKey(name)) {
+                    failures.add(unknownUser(name));
+                    continue;
                 }
-                admin.alterUserScramCredentials(alterations).all().get();
-                printStatus("Removed %s.".formatted(name));
+                try {
+                    results.get(name).get();
+                    printStatus("Removed %s.".formatted(name));
+                } catch (ExecutionException rejected) {
+                    failures.add(rejected);
+                }
+            }
+            if (!failures.isEmpty()) {
+                throw failures.getFirst();
             }
         }
     }

@@ -320,8 +320,7 @@ class AuditLogTest {
         api.call(ApiRoutes.SET_PASSWORD, new AccessModel.SetPasswordRequest("new", SECRET));
         assertThat(changes())
                 .containsExactlyInAnyOrder(
-                        "AlterUserScramCredentials SUCCESS new {set:[SCRAM-SHA-256]}",
-                        "AlterUserScramCredentials SUCCESS new {set:[SCRAM-SHA-512]}");
+                        "AlterUserScramCredentials SUCCESS new {set:[SCRAM-SHA-256,SCRAM-SHA-512]}");
 
         var token = admin.createDelegationToken().delegationToken().get();
         admin.renewDelegationToken(token.hmac()).expiryTimestamp().get();

@@ -45,7 +45,6 @@ final class UserResource {
         return Pages.of(UserSummary.class, users, query, Comparator.comparing(UserSummary::name));
     }
 
-    /// A request may alter only one credential of a user.
     private static void setPassword(ApiCall call, SetPasswordRequest request) {
         if (request.password().isEmpty()) {
             throw ApiException.invalid("The password must not be empty.");
@@ -54,10 +53,9 @@ final class UserResource {
             ApiException.rejectInvalid(NameSpelling.scramUserProblem(request.user()));
         }
         var user = request.keepMechanisms() ? call.image().user(request.user()) : null;
-        for (var mechanism : user == null ? MECHANISMS : user.credentials().keySet()) {
-            var upsertions = List.of(upsertion(request, mechanism));
-            send(call, new AlterUserScramCredentialsRequestData().setUpsertions(upsertions));
-        }
+        var mechanisms = user == null ? MECHANISMS : user.credentials().keySet();
+        var upsertions = mechanisms.stream().map(each -> upsertion(request, each)).toList();
+        send(call, new AlterUserScramCredentialsRequestData().setUpsertions(upsertions));
     }
 
     private static ScramCredentialUpsertion upsertion(
@@ -84,13 +82,15 @@ final class UserResource {
             throw ApiException.of(
                     Errors.RESOURCE_NOT_FOUND, "There is no user %s.".formatted(request.user()));
         }
+        // One request, so that a rejected deletion leaves both credentials.
+        var deletions = new ArrayList<ScramCredentialDeletion>();
         for (var mechanism : user.credentials().keySet()) {
-            var deletion =
+            deletions.add(
                     new ScramCredentialDeletion()
                             .setName(user.name())
-                            .setMechanism(mechanism.type());
-            send(call, new AlterUserScramCredentialsRequestData().setDeletions(List.of(deletion)));
+                            .setMechanism(mechanism.type()));
         }
+        send(call, new AlterUserScramCredentialsRequestData().setDeletions(deletions));
     }
 
     private static void send(ApiCall call, AlterUserScramCredentialsRequestData request) {

@@ -576,15 +576,9 @@ class ApiAccessTest {
                             .isEqualTo(200);
                     if (!sample.route().method().equals("GET")
                             || sample.route().equals(ApiRoutes.EXPORT)) {
-                        // A password is set for each of the two SCRAM mechanisms.
-                        int lines =
-                                sample.route().equals(ApiRoutes.SET_PASSWORD)
-                                                || sample.route().equals(ApiRoutes.DELETE_USER)
-                                        ? 2
-                                        : 1;
                         assertThat(audit.next("principal", "channel", "result"))
                                 .as("%s", sample.route())
-                                .hasSize(NOT_AUDITED.contains(sample.route()) ? 0 : lines)
+                                .hasSize(NOT_AUDITED.contains(sample.route()) ? 0 : 1)
                                 .allMatch("User:root HTTP SUCCESS"::equals);
                     }
                 });
