@@ -177,6 +177,12 @@ public enum FeatureLevel {
     /// replication defaults are deleted.
     DERIVED_REPLICATION(20),
 
+    /// A deletion of a credential or an ACL names an administrator that must remain.
+    KEPT_ADMINISTRATOR(20),
+
+    /// The delegation tokens of a user are removed with it.
+    TOKENS_END_WITH_USER(20),
+
     /// The markers of a commit carry [DecidedTransaction#decidedMs()].
     DECISION_TIMES(20),
 

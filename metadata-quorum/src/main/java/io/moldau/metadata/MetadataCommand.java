@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 
@@ -644,6 +645,14 @@ public sealed interface MetadataCommand {
 
     /// Deletes an ACL. Has no effect if it does not exist.
     record DeleteAcl(AclBinding acl) implements SecurityCommand {}
+
+    /// Applies `change`, unless `remaining` would not exist afterwards. Requires
+    /// [FeatureLevel#KEPT_ADMINISTRATOR].
+    record KeepAdministrator(SecurityCommand change, Administrator remaining)
+            implements SecurityCommand {
+        /// The error if `remaining` would not exist.
+        public static final Errors CONFLICT = Errors.INVALID_UPDATE_VERSION;
+    }
 
     /// Changes the quotas of one entity.
     record AlterQuotas(QuotaEntity entity, List<QuotaChange> changes) implements SecurityCommand {}

@@ -222,6 +222,15 @@ final class IntendedDifferences {
                                     ERROR,
                                     "DUPLICATE_RESOURCE",
                                     "RESOURCE_NOT_FOUND|UNACCEPTABLE_CREDENTIAL|UNSUPPORTED_SASL_MECHANISM"),
+                    safer(
+                                    "A new password or the deletion of a credential closes the connections that have used the credential. The deletion of a user also removes its delegation tokens. Kafka keeps both.")
+                            .withoutRule("AlterUserScramCredentials"),
+                    safer(
+                                    "The deletion of the last administrator's login or ACL fails with POLICY_VIOLATION. Kafka accepts it, and nobody can then manage users and ACLs.")
+                            .withoutRule("AlterUserScramCredentials|DeleteAcls"),
+                    safer(
+                                    "The revocation of a delegation token closes its connections. Kafka keeps them until their sessions expire.")
+                            .withoutRule("ExpireDelegationToken"),
                     byDesign(
                                     "The fetch that exceeds a quota still returns its first batch. Kafka returns no partitions until the usage is within the quota.")
                             .rule(

@@ -231,6 +231,7 @@ final class RequestSequence {
         }
         if (generator.chance(0.4)) {
             var tokens = new TokenSteps(generator);
+            credentials.keepTokenOwners();
             steps.add(tokens.create().as("ann"));
             users =
                     List.of(

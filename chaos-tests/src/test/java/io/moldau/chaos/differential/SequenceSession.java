@@ -465,7 +465,8 @@ final class SequenceSession implements AutoCloseable {
         if (succeeded && ShareClients.closesSession(request)) {
             LockSupport.parkNanos(SESSION_RELEASE_NS);
         }
-        if (succeeded && CREDENTIAL_CHANGES.contains(step.key())) {
+        // A request that fails for one user can still change another.
+        if (CREDENTIAL_CHANGES.contains(step.key())) {
             cluster.awaitMetadataPropagation();
             connections.disconnectUsers();
         }

@@ -21,9 +21,15 @@ final class UserSteps {
     static final String PASSWORD = "secret";
 
     private final StepGenerator generator;
+    private boolean keepsTokenOwners;
 
     UserSteps(StepGenerator generator) {
         this.generator = generator;
+    }
+
+    /// Only Moldau removes the tokens of a user that is deleted.
+    void keepTokenOwners() {
+        keepsTokenOwners = true;
     }
 
     static ScramMechanism mechanismOf(String user) {
@@ -75,7 +81,7 @@ final class UserSteps {
         var user = generator.any("ann", "bob", "bob", "cid", "cid", "");
         var mechanism = generator.any(ScramMechanism.values());
         byte type = generator.chance(0.9) ? mechanism.type() : generator.any((byte) 0, (byte) 9);
-        boolean deletes = generator.chance(0.3);
+        boolean deletes = generator.chance(0.3) && !(keepsTokenOwners && USERS.contains(user));
         var password = generator.chance(0.8) ? PASSWORD : "other";
         int iterations =
                 generator.chance(0.8)

@@ -183,6 +183,9 @@ public final class CommandCodec {
             case RemoveExpiredTokens(var beforeMs) ->
                     proto.getRemoveExpiredTokensBuilder().setExpiredBeforeMs(beforeMs);
             case CreateAcl(var acl) -> proto.setCreateAcl(AclCodec.encode(acl));
+            case MetadataCommand.KeepAdministrator(var change, var remaining) ->
+                    proto.setKeepAdministrator(
+                            UserCodec.encode(remaining).setChange(encode(change)));
             case DeleteAcl(var acl) -> proto.setDeleteAcl(AclCodec.encode(acl));
             case ChangeLink(var change) -> proto.setChangeLink(change);
             case MetadataCommand.ChangeTiering(var change) -> proto.setChangeTiering(change);
@@ -295,6 +298,11 @@ public final class CommandCodec {
             case REMOVE_EXPIRED_TOKENS ->
                     new RemoveExpiredTokens(proto.getRemoveExpiredTokens().getExpiredBeforeMs());
             case CREATE_ACL -> new CreateAcl(AclCodec.decode(proto.getCreateAcl()));
+            case KEEP_ADMINISTRATOR ->
+                    new MetadataCommand.KeepAdministrator(
+                            (MetadataCommand.SecurityCommand)
+                                    decode(proto.getKeepAdministrator().getChange()),
+                            UserCodec.decode(proto.getKeepAdministrator()));
             case DELETE_ACL -> new DeleteAcl(AclCodec.decode(proto.getDeleteAcl()));
             case CHANGE_TIERING -> new MetadataCommand.ChangeTiering(proto.getChangeTiering());
             case RECORD_REBALANCE ->

@@ -1,8 +1,10 @@
 package io.moldau.metadata.codec;
 
+import io.moldau.metadata.Administrator;
 import io.moldau.metadata.MetadataCommand.AlterUser;
 import io.moldau.metadata.SaltedCredential;
 import io.moldau.metadata.UserImage;
+import io.moldau.proto.metadata.KeepAdministrator;
 import io.moldau.proto.metadata.ScramCredential;
 import io.moldau.proto.metadata.User;
 import java.util.EnumMap;
@@ -34,6 +36,21 @@ final class UserCodec {
                 proto.getDeletionsList().stream()
                         .map(UserCodec::mechanism)
                         .collect(Collectors.toUnmodifiableSet()));
+    }
+
+    static KeepAdministrator.Builder encode(Administrator remaining) {
+        var proto =
+                KeepAdministrator.newBuilder()
+                        .setUser(remaining.user())
+                        .setMechanism(remaining.mechanism().type());
+        return remaining.acl() == null ? proto : proto.setAcl(AclCodec.encode(remaining.acl()));
+    }
+
+    static Administrator decode(KeepAdministrator proto) {
+        return new Administrator(
+                proto.getUser(),
+                mechanism(proto.getMechanism()),
+                proto.hasAcl() ? AclCodec.decode(proto.getAcl()) : null);
     }
 
     static User encode(UserImage user) {

@@ -119,6 +119,10 @@ public final class FeatureDecisions {
                     Errors.UNSUPPORTED_VERSION,
                     "Keeping the expired records of a restored topic requires a higher feature level: upgrade every node to this version and run 'moldau cluster upgrade finalize'.");
         }
+        if (command instanceof MetadataCommand.KeepAdministrator
+                && !image.supports(FeatureLevel.KEPT_ADMINISTRATOR)) {
+            return levelTooLow("The protection of the last administrator requires");
+        }
         if (command instanceof ChangeStreamsGroup && !image.supports(FeatureLevel.STREAMS_GROUPS)) {
             return levelTooLow("Streams groups require");
         }

@@ -7,6 +7,7 @@ import io.moldau.metadata.MetadataCommand.CreateAcl;
 import io.moldau.metadata.MetadataCommand.DeleteAcl;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.MetadataCommand.IssueToken;
+import io.moldau.metadata.MetadataCommand.KeepAdministrator;
 import io.moldau.metadata.MetadataCommand.RemoveExpiredTokens;
 import io.moldau.metadata.MetadataCommand.SecurityCommand;
 import io.moldau.metadata.MetadataCommand.SetTokenExpiry;
@@ -31,6 +32,17 @@ public final class SecurityDecisions {
             case CreateAcl add -> AclDecisions.create(add, image);
             case DeleteAcl remove -> AclDecisions.delete(remove, image);
             case AlterQuotas alter -> QuotaDecisions.alter(alter, image);
+            case KeepAdministrator keep -> keepAdministrator(keep, image);
         };
+    }
+
+    private static Decision keepAdministrator(KeepAdministrator command, ClusterImage image) {
+        var decision = decide(command.change(), image);
+        return command.remaining().existsIn(decision.image())
+                ? decision
+                : Decision.rejected(
+                        image,
+                        KeepAdministrator.CONFLICT,
+                        "A concurrent change has removed another administrator.");
     }
 }

@@ -4,6 +4,7 @@ import static io.moldau.metadata.decision.Decision.done;
 import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.AlterUser;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
@@ -13,6 +14,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the commands that create, change and delete users and their SCRAM credentials.
@@ -40,10 +42,25 @@ final class UserDecisions {
         }
         credentials.putAll(command.upsertions());
         if (credentials.isEmpty()) {
-            return done(new ImageEdit(image).removeUser(command.name()).build());
+            return remove(command.name(), image);
         }
         boolean admin = user != null && user.admin();
         return put(new UserImage(command.name(), Map.copyOf(credentials), admin), image);
+    }
+
+    /// A token's requester has received its HMAC, so those that the user requested for others end
+    /// too.
+    private static Decision remove(String name, ClusterImage image) {
+        var edit = new ImageEdit(image).removeUser(name);
+        if (image.user(name) != null && image.supports(FeatureLevel.TOKENS_END_WITH_USER)) {
+            var principal = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, name);
+            for (var token : image.tokens().values()) {
+                if (token.owner().equals(principal) || token.requester().equals(principal)) {
+                    edit.removeToken(token.id());
+                }
+            }
+        }
+        return done(edit.build());
     }
 
     static Decision ensure(EnsureUser command, ClusterImage image) {

@@ -96,6 +96,7 @@ public enum RequiredRole {
                     MetadataCommand.SetTokenExpiry _,
                     MetadataCommand.CreateAcl _,
                     MetadataCommand.DeleteAcl _,
+                    MetadataCommand.KeepAdministrator _,
                     MetadataCommand.AlterQuotas _ ->
                     NONE;
             case MetadataCommand.ChangeBalancer(var change) -> of(change);

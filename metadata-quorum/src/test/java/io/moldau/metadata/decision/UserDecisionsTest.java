@@ -5,11 +5,13 @@ import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.moldau.metadata.Administrator;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterUser;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
+import io.moldau.metadata.MetadataCommand.KeepAdministrator;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SaltedCredential;
@@ -52,6 +54,29 @@ class UserDecisionsTest {
 
     private static Errors error(Outcome outcome) {
         return outcome instanceof Outcome.Rejected(var error, _) ? error : Errors.NONE;
+    }
+
+    @Test
+    void aDeletionIsRejectedIfTheRemainingAdministratorIsGone() {
+        state.apply(upsert("ann", SCRAM_SHA_512, "key"));
+        state.apply(upsert("bob", SCRAM_SHA_512, "key"));
+        assertThat(error(state.apply(deleteKeeping("ann", "bob"))))
+                .isEqualTo(Errors.UNSUPPORTED_VERSION);
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.KEPT_ADMINISTRATOR.number()));
+
+        state.apply(deleteKeeping("ann", "bob"));
+        var second = state.apply(deleteKeeping("bob", "ann"));
+
+        assertThat(error(second)).isEqualTo(KeepAdministrator.CONFLICT);
+        assertThat(state.image().users()).containsOnlyKeys("bob");
+    }
+
+    private static MetadataCommand deleteKeeping(String deleted, String kept) {
+        var deletion = new AlterUser(deleted, Map.of(), Set.of(SCRAM_SHA_512));
+        return CommandCodec.decode(
+                CommandCodec.encode(
+                        new KeepAdministrator(
+                                deletion, new Administrator(kept, SCRAM_SHA_512, null))));
     }
 
     @Test

@@ -20,6 +20,11 @@ public final class DryRun {
         this.limits = limits;
     }
 
+    /// Returns the image with the commands that have been applied.
+    public synchronized ClusterImage image() {
+        return image;
+    }
+
     public synchronized Outcome apply(MetadataCommand command) {
         var decision = MetadataMachine.decide(command, image);
         var rejection =

@@ -1,7 +1,6 @@
 package io.moldau.broker.api.security;
 
 import io.moldau.broker.api.Futures;
-import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.metadata.Outcome;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The response has one result per user. It is sent after every live node has applied the change,
 /// so the user can then authenticate with any node.
-public record AlterUserScramCredentialsHandler(MetadataAccess metadata)
+public record AlterUserScramCredentialsHandler(AccessChanges changes)
         implements RequestHandler<
                 AlterUserScramCredentialsRequestData, AlterUserScramCredentialsResponseData> {
     @Override
@@ -29,7 +28,7 @@ public record AlterUserScramCredentialsHandler(MetadataAccess metadata)
             var rejection = alteration.rejection();
             var outcome =
                     rejection == null
-                            ? metadata.submitAndPropagate(alteration.command())
+                            ? changes.submit(context, alteration.command())
                             : CompletableFuture.<Outcome>completedFuture(rejection);
             results.add(outcome.thenApply(applied -> result(alteration.name(), applied)));
         }

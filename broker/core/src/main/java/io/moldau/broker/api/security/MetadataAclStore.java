@@ -6,7 +6,6 @@ import io.moldau.broker.acl.HostPattern;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateAcl;
 import io.moldau.metadata.MetadataCommand.DeleteAcl;
 import io.moldau.metadata.Outcome;
@@ -32,11 +31,20 @@ import org.jspecify.annotations.Nullable;
 /// acknowledged when every live node enforces it.
 ///
 /// @param nodeId the id of this node
-public record MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEnforced)
+public record MetadataAclStore(
+        MetadataAccess metadata, int nodeId, boolean isEnforced, AccessChanges deletions)
         implements AclStore {
     /// Overlapping filters each delete and report the same ACL. This limits how far the matches of
     /// one request may exceed the number of ACLs.
     private static final int REPEATED_MATCHES_MAX = 10_000;
+
+    public MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEnforced) {
+        this(metadata, nodeId, isEnforced, (_, change) -> metadata.submitAndPropagate(change));
+    }
+
+    MetadataAclStore deletingWith(AccessChanges changes) {
+        return new MetadataAclStore(metadata, nodeId, isEnforced, changes);
+    }
 
     @Override
     public CompletableFuture<List<AclBinding>> describe(AclBindingFilter filter) {
@@ -58,7 +66,7 @@ public record MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEn
                 .<ApiException>map(InvalidRequestException::new)
                 .or(() -> checkHostPatternSupport(acl.entry().host()))
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> submit(new CreateAcl(acl)))
+                .orElseGet(() -> errorOf(metadata.submitAndPropagate(new CreateAcl(acl))))
                 .thenApply(AclCreateResult::new);
     }
 
@@ -78,10 +86,11 @@ public record MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEn
     @Override
     public CompletableFuture<List<AclDeleteResult>> delete(
             RequestContext client, List<AclBindingFilter> filters) {
-        return Futures.offloadIfMany(client, filters.size(), () -> deleteAll(filters));
+        return Futures.offloadIfMany(client, filters.size(), () -> deleteAll(client, filters));
     }
 
-    private CompletableFuture<List<AclDeleteResult>> deleteAll(List<AclBindingFilter> filters) {
+    private CompletableFuture<List<AclDeleteResult>> deleteAll(
+            RequestContext client, List<AclBindingFilter> filters) {
         var acls = metadata.image().acls().sorted();
         var byName = acls.stream().collect(Collectors.groupingBy(acl -> acl.pattern().name()));
         var byPrincipal =
@@ -108,25 +117,27 @@ public record MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEn
                         Collections.nCopies(filters.size(), rejected));
             }
         }
-        return Futures.inOrder(matches.stream().map(this::deleteMatching).toList());
+        return Futures.inOrder(matches.stream().map(each -> deleteMatching(client, each)).toList());
     }
 
-    private CompletableFuture<AclDeleteResult> deleteMatching(List<AclBinding> acls) {
-        return Futures.inOrder(acls.stream().map(this::delete).toList())
+    private CompletableFuture<AclDeleteResult> deleteMatching(
+            RequestContext client, List<AclBinding> acls) {
+        return Futures.inOrder(acls.stream().map(acl -> deleteOne(client, acl)).toList())
                 .thenApply(AclDeleteResult::new);
     }
 
-    private CompletableFuture<AclBindingDeleteResult> delete(AclBinding acl) {
-        return submit(new DeleteAcl(acl))
+    private CompletableFuture<AclBindingDeleteResult> deleteOne(
+            RequestContext client, AclBinding acl) {
+        return errorOf(deletions.submit(client, new DeleteAcl(acl)))
                 .thenApply(error -> new AclBindingDeleteResult(acl, error));
     }
 
     /// @return the error, or null
-    private CompletableFuture<@Nullable ApiException> submit(MetadataCommand command) {
-        return metadata.submitAndPropagate(command)
-                .thenApply(outcome ->
-                        outcome instanceof Outcome.Rejected(var error, var message)
-                                ? error.exception(message)
-                                : null);
+    private static CompletableFuture<@Nullable ApiException> errorOf(
+            CompletableFuture<Outcome> submitted) {
+        return submitted.thenApply(outcome ->
+                outcome instanceof Outcome.Rejected(var error, var message)
+                        ? error.exception(message)
+                        : null);
     }
 }

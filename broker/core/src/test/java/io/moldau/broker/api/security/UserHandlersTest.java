@@ -26,7 +26,8 @@ class UserHandlersTest {
 
     private final HandlerFixture fixture = new HandlerFixture();
     private final AlterUserScramCredentialsHandler alter =
-            new AlterUserScramCredentialsHandler(fixture.metadata);
+            new AlterUserScramCredentialsHandler(
+                    (_, change) -> fixture.metadata.submitAndPropagate(change));
     private final DescribeUserScramCredentialsHandler describe =
             new DescribeUserScramCredentialsHandler(fixture.metadata);
 
