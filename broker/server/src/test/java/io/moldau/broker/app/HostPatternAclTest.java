@@ -19,6 +19,8 @@ class HostPatternAclTest {
                 Map.of(
                         "authorizer.class.name",
                         "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                        "cluster.secret",
+                        "0123456789abcdef0123456789abcdef",
                         "super.users",
                         "User:ANONYMOUS");
         try (var nodes =
