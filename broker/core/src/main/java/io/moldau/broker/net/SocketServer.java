@@ -12,6 +12,7 @@ import io.moldau.env.SystemError;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.IoEventLoopGroup;
@@ -26,6 +27,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.Errors.NativeIoException;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -170,13 +172,6 @@ public final class SocketServer implements AutoCloseable {
                         .childOption(ChannelOption.ALLOCATOR, allocator)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true)
-                        .handler(
-                                new AcceptHandler(
-                                        connectionQuotas,
-                                        quotas,
-                                        listener,
-                                        accepted,
-                                        () -> suspended || eventLoopsBlocked))
                         .childHandler(initializer(listener.security()));
         if (config.receiveBufferBytes() > 0) {
             // Set on the server socket, because the TCP window scale is negotiated before the
@@ -196,13 +191,42 @@ public final class SocketServer implements AutoCloseable {
                 listener.host().isEmpty()
                         ? new InetSocketAddress(listener.port())
                         : new InetSocketAddress(listener.host(), listener.port());
-        var bound = bootstrap.bind(address).awaitUninterruptibly();
+        var bound = bind(bootstrap, listener, address);
         if (!bound.isSuccess()) {
             throw bindFailed(listener, address, bound.cause());
         }
         servers.add(bound.channel());
         int port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
         listeners.add(new BoundListener(listener.name(), listener.host(), port));
+        if (listener.host().equalsIgnoreCase("localhost")) {
+            bindOtherLoopback(bootstrap, listener, address.getAddress(), port);
+        }
+    }
+
+    /// Clients differ in the IP version that they try first for `localhost`, and some give up if
+    /// that connection is refused. The machine may lack one of the versions.
+    private void bindOtherLoopback(
+            ServerBootstrap bootstrap, ListenerConfig listener, InetAddress first, int port) {
+        var other = InetAddress.ofLiteral(first instanceof Inet6Address ? "127.0.0.1" : "::1");
+        var address = new InetSocketAddress(other, port);
+        var bound = bind(bootstrap, listener, address);
+        if (bound.isSuccess()) {
+            servers.add(bound.channel());
+        } else if (isInUse(bound.cause()) && listener.port() != 0) {
+            throw bindFailed(listener, address, bound.cause());
+        }
+    }
+
+    private ChannelFuture bind(
+            ServerBootstrap bootstrap, ListenerConfig listener, InetSocketAddress address) {
+        var handler =
+                new AcceptHandler(
+                        connectionQuotas,
+                        quotas,
+                        listener,
+                        accepted,
+                        () -> suspended || eventLoopsBlocked);
+        return bootstrap.clone().handler(handler).bind(address).awaitUninterruptibly();
     }
 
     private IoEventLoopGroup loopsOf(ListenerConfig listener) {
