@@ -1,5 +1,6 @@
 package io.moldau.broker.admin;
 
+import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.http.HttpExchange;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -14,8 +15,10 @@ final class LocalOnlyCheck {
 
     private LocalOnlyCheck() {}
 
+    /// A proxy on the node's machine does not make its clients local.
     static boolean isLocalRequest(HttpExchange exchange) {
-        return isLocal(exchange.client().getAddress(), exchange.local().getAddress());
+        return isLocal(exchange.client().getAddress(), exchange.local().getAddress())
+                && !HttpPeer.of(exchange).isProxied();
     }
 
     /// @param localAddress the local address that the client connected to

@@ -69,7 +69,7 @@ public record HttpPeer(
     }
 
     /// Whether a proxy declares that it sends the request for another client.
-    boolean isProxied() {
+    public boolean isProxied() {
         return PROXY_HEADERS.stream().anyMatch(headers::contains);
     }
 
