@@ -1,8 +1,6 @@
 package io.moldau.chaos.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -20,15 +18,7 @@ record RenderedChart(List<JsonNode> objects) {
                                 values,
                                 "--set image=moldau," + overrides)
                         .assertSuccess();
-        // This converts YAML to JSON without a server.
-        var json =
-                Tool.kubernetes("kubectl", directory)
-                        .run(
-                                "annotate --local unused- -o json -f",
-                                Files.writeString(directory.resolve("rendered.yaml"), yaml))
-                        .assertSuccess();
-        return new RenderedChart(
-                new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(json).readAll());
+        return new RenderedChart(YamlDocuments.parse(directory, yaml));
     }
 
     JsonNode find(String kind, String name) {
