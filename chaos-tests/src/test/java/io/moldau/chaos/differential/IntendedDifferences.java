@@ -231,6 +231,12 @@ final class IntendedDifferences {
                     safer(
                                     "The revocation of a delegation token closes its connections. Kafka keeps them until their sessions expire.")
                             .withoutRule("ExpireDelegationToken"),
+                    safer(
+                                    "The login and the query of a URL in a setting are returned as `[hidden]`. Kafka returns them.")
+                            .withoutRule("DescribeConfigs"),
+                    safer(
+                                    "The deletion of a dynamic `ssl.client.auth=required` fails if clients could then connect without a certificate. Kafka accepts it.")
+                            .withoutRule("AlterConfigs|IncrementalAlterConfigs"),
                     byDesign(
                                     "The fetch that exceeds a quota still returns its first batch. Kafka returns no partitions until the usage is within the quota.")
                             .rule(
