@@ -40,6 +40,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -51,6 +53,10 @@ import org.jspecify.annotations.Nullable;
 /// earlier release, the upgrade is not finalized, or the client may not use the API. The methods
 /// throw [CliException] if neither returns it.
 public final class Diagnostics {
+    /// The admin endpoint serves only a part of the metrics without a login.
+    private static final Predicate<String> HIDES_SERIES =
+            Pattern.compile("^moldau_metrics_hidden_series [1-9]").asPredicate();
+
     private final Admin admin;
     private final EndpointLocator locator;
     private final EndpointHttp http;
@@ -199,7 +205,10 @@ public final class Diagnostics {
                                 .lines()
                                 .toList(),
                 "/metrics",
-                lines -> lines);
+                lines ->
+                        lines.stream().anyMatch(HIDES_SERIES)
+                                ? listeners.read(node.id(), "/metrics").lines().toList()
+                                : lines);
     }
 
     /// Returns the clients that use the most of a node's thread time and memory.

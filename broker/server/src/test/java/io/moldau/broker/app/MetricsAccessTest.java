@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import static io.moldau.broker.app.TestNodes.PASSWORD;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,12 @@ import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.cli.Main;
+import io.moldau.cli.TestCommands;
+import io.moldau.cli.common.CliSession;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +36,9 @@ class MetricsAccessTest {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = TestNodes.withApi(directory.resolve("secret-directory"), 1, TestNodes.SECURED);
+        var settings = new HashMap<>(TestNodes.SECURED);
+        settings.put("admin.listen", TestNodes.freeAddresses(1).getFirst());
+        nodes = TestNodes.withApi(directory.resolve("secret-directory"), 1, settings);
         root = nodes.api(1).withPassword("root", PASSWORD);
         for (var topic : List.of("secret-topic", "known-topic")) {
             root.createTopic(topic, 1, 1, Map.of());
@@ -50,12 +59,16 @@ class MetricsAccessTest {
     }
 
     private static void allowDescribe(String user, ResourceType type, String name) {
+        allow(user, AclOperation.DESCRIBE, type, name);
+    }
+
+    private static void allow(String user, AclOperation operation, ResourceType type, String name) {
         root.call(
                 ApiRoutes.CREATE_ACL,
                 new AclEntry(
                         "User:" + user,
                         "*",
-                        AclOperation.DESCRIBE,
+                        operation,
                         AclPermissionType.ALLOW,
                         type,
                         name,
@@ -98,6 +111,29 @@ class MetricsAccessTest {
         assertThat(scrape(newScraper("prometheus")))
                 .contains("secret-topic", "secret-group", "secret-directory")
                 .contains("\nmoldau_metrics_hidden_series 0");
+    }
+
+    @Test
+    void theCommandTopDoesNotShowAPartAsAllMetrics() throws Exception {
+        root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("watcher", PASSWORD));
+        // The command finds the admin endpoint in the node's settings.
+        allow("watcher", AclOperation.DESCRIBE_CONFIGS, ResourceType.CLUSTER, "kafka-cluster");
+        var password = Files.writeString(directory.resolve("password"), PASSWORD);
+        var line =
+                "top --seconds 0.01 --format json -b %s --user watcher --user-password-file %s"
+                        .formatted(nodes.bootstrap(), password);
+        var output = new ByteArrayOutputStream();
+        var stream = TestCommands.printingTo(output);
+
+        Main.run(
+                new CliSession(InputStream.nullInputStream(), stream, stream, false),
+                line.split(" ", -1));
+
+        stream.flush();
+        assertThat(output.toString(UTF_8))
+                .contains("Cannot read the metrics of node 1")
+                .containsIgnoringCase("Describe on")
+                .doesNotContain("secret-");
     }
 
     @Test
