@@ -24,6 +24,9 @@ final class NodeProbe {
     private static final int TIMEOUT_MS = 60_000;
     private static final String DIRECT_BYTES = "jvm_buffer_memory_used_bytes{id=\"direct\"} ";
 
+    /// The probe has no login, so it gets only the number of the series of topics and groups.
+    private static final String HIDDEN_SERIES = "moldau_metrics_hidden_series ";
+
     /// The files of [#sample], in the node's directory.
     private static final List<String> FILES = List.of("classes.txt", "metrics.txt");
 
@@ -61,7 +64,8 @@ final class NodeProbe {
         values.put(Measure.DESCRIPTORS, (long) process.openFiles());
         values.put(Measure.THREADS, (long) process.threads());
         values.put(Measure.QUORUM_DIRECTORY, sizeOf(node.data().resolve("quorum").toFile()));
-        values.put(Measure.METRIC_SERIES, (long) series.size());
+        values.put(
+                Measure.METRIC_SERIES, series.size() + valueOf(HIDDEN_SERIES, series).orElse(0L));
         return new Sample.Usage(values, histogram.objects());
     }
 
@@ -77,12 +81,15 @@ final class NodeProbe {
     }
 
     private static long directBytes(List<String> series) throws IOException {
-        for (var line : series) {
-            if (line.startsWith(DIRECT_BYTES)) {
-                return (long) Double.parseDouble(line.substring(DIRECT_BYTES.length()));
-            }
-        }
-        throw new IOException("the metrics lack " + DIRECT_BYTES.strip());
+        return valueOf(DIRECT_BYTES, series)
+                .orElseThrow(() -> new IOException("the metrics lack " + DIRECT_BYTES.strip()));
+    }
+
+    private static Optional<Long> valueOf(String prefix, List<String> series) {
+        return series.stream()
+                .filter(line -> line.startsWith(prefix))
+                .findFirst()
+                .map(line -> (long) Double.parseDouble(line.substring(prefix.length())));
     }
 
     /// A file that the node deletes meanwhile has the size 0.
