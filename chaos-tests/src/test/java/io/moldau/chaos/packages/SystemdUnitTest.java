@@ -45,6 +45,7 @@ class SystemdUnitTest {
         var script =
                 line.substring(line.indexOf('\'') + 1, line.lastIndexOf('\''))
                         .replace("%E", etc.toString())
+                        .replace("%S", etc.toString())
                         .replace("$$", "$")
                         .replace("/usr/local/bin/moldau", "echo");
         var command = new ArrayList<String>();
@@ -92,6 +93,21 @@ class SystemdUnitTest {
                 .isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
         assertThat(Files.getPosixFilePermissions(environment))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void aNodeDoesNotStartEmptyBesideTheDataOfADynamicUser() throws Exception {
+        var check = "ExecStartPre=+/bin/sh -c 'old=";
+        assertThat(run(check, false).status()).isZero();
+        var earlier = Files.createDirectories(etc.resolve("private/moldau"));
+        Files.createFile(earlier.resolve("meta.properties"));
+
+        var refused = run(check, false);
+
+        assertThat(refused.status()).isNotZero();
+        assertThat(refused.output()).singleElement().asString().contains(earlier.toString());
+        Files.createFile(directory.resolve("meta.properties"));
+        assertThat(run(check, false).status()).isZero();
     }
 
     @Test
