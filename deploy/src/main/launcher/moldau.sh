@@ -382,6 +382,7 @@ separate_secrets() {
     for option; do
         case ${option%%=*} in
             -D*[Pp]assword | -D*[Ss]ecret | -D*[Ss]ecret*[Kk]ey | -D*[Tt]oken) ;;
+            -D*PASSWORD | -D*SECRET | -D*TOKEN | -D*[Pp]assphrase | -D*[Aa]pi*[Kk]ey | -Dotel.*.headers) ;;
             *) case $option in -D*://*[@?]*) ;; *) public_options="$public_options $option"; continue ;; esac ;;
         esac
         secret_options="$secret_options \"$(printf '%s\n' "$option" | LC_ALL=C sed 's/[\\"]/\\&/g')\""

@@ -32,7 +32,9 @@ class LauncherSecretsTest {
         environment.put("MOLDAU_JAVA_HOME", home.toString());
         environment.put("MOLDAU_AOT", "off");
         environment.put("KAFKA_OPTS", "-Dssl.keyStorePassword=hunter2\\\"#'$x` -Dplain=1");
-        environment.put("MOLDAU_JVM_OPTS", "-Didp=https://ann:hunter2@idp --version");
+        environment.put(
+                "MOLDAU_JVM_OPTS",
+                "-Didp=https://ann:hunter2@idp -Dotel.exporter.otlp.headers=key=hunter2 -DDB_PASSWORD=hunter2 --version");
 
         var lines = builder.start().inputReader().lines().map(String::strip).toList();
 
