@@ -57,9 +57,11 @@ public final class AclEvaluator {
                         allowIfNoAclFound && !request.resource().equals(Resource.UNRESOLVED_TOPIC));
     }
 
-    /// Returns the entries that [#evaluate] considers for the resource.
-    public List<AccessControlEntry> entriesFor(Resource resource) {
-        return patterns(resource).stream().flatMap(each -> acls.entriesFor(each).stream()).toList();
+    /// Returns the patterns whose entries [#evaluate] considers for the resource.
+    public List<ResourcePattern> patternsWithAcls(Resource resource) {
+        return patterns(resource).stream()
+                .filter(each -> !acls.entriesFor(each).isEmpty())
+                .toList();
     }
 
     /// Returns all patterns that match the resource, the most specific first.

@@ -42,13 +42,18 @@ record ProtectionCheck(LinkContext link, SourceCluster source) {
                                 local.requiresLogin(), plus(here, readable), local.allowsIfNoAcl());
         var names = new ArrayList<>(topics);
         names.add(LATER_TOPICS);
-        for (var name : names) {
-            var exposure = copy.exposureOf(name, original, name);
-            if (exposure.isPresent()) {
-                throw new LinkException(
-                        "The copies would have less protection than the source's topics: %s. Protect this cluster like the source, or add --allow-weaker-protection."
-                                .formatted(exposure.get()));
-            }
+        var exposure = copy.exposureOf(names, original);
+        if (exposure.isPresent()) {
+            throw new LinkException(
+                    "The copies would have less protection than the source's topics: %s. Protect this cluster like the source, or add --allow-weaker-protection.%s"
+                            .formatted(
+                                    exposure.get(),
+                                    local.allowsIfNoAcl()
+                                                    && here != null
+                                                    && original.acls() != null
+                                                    && !original.allowsIfNoAcl()
+                                            ? " The source's allow.everyone.if.no.acl.found counts as false unless the source shows it, which Kafka does not."
+                                            : ""));
         }
     }
 
