@@ -76,6 +76,10 @@ public final class LinkNode implements AutoCloseable {
         return "127.0.0.1:" + nodes.node(number).listeners().get(listener).port();
     }
 
+    boolean hasAcls() {
+        return !nodes.node(number).image().acls().isEmpty();
+    }
+
     public Admin admin() {
         return admin;
     }

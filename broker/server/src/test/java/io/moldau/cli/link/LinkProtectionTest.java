@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -172,6 +173,31 @@ class LinkProtectionTest {
 
         source.run("acls deny --principal eve --operation Read --topic orders");
         target.run(create());
+    }
+
+    /// The topic would be open to everyone while it has no ACL.
+    @Test
+    void aTopicKeepsAnAclWhileItsOnlyOneIsReplaced() throws Exception {
+        startSource(AUTHORIZER, ADMINISTRATOR, EVERYONE);
+        startTarget(AUTHORIZER, ADMINISTRATOR, EVERYONE);
+        source.run("acls allow --principal ana --operation Read --topic orders");
+        target.linkFrom(source);
+        target.run("link pause old");
+        source.run("acls allow --principal edu --operation Read --topic orders");
+        source.run("acls remove --principal ana --operation Read --topic orders");
+
+        var replaced =
+                CompletableFuture.runAsync(
+                        () -> {
+                            target.run("link resume old");
+                            eventually().until(() -> target.run("acls list").contains("User:edu"));
+                        },
+                        Thread::startVirtualThread);
+
+        while (!replaced.isDone()) {
+            assertThat(target.hasAcls()).isTrue();
+        }
+        replaced.join();
     }
 
     @Test

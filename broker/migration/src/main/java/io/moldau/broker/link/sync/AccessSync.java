@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.internals.Topic;
@@ -147,8 +146,11 @@ public final class AccessSync {
         return notices;
     }
 
-    /// Makes the changes that restrict access first, so that no state in between allows more than
-    /// the source. Returns false if it has left out a valid change.
+    /// Returns false if it has left out a valid change.
+    ///
+    /// No state in between may allow what neither the old nor the new ACLs allow. Deny ACLs are
+    /// therefore created first and deleted last. Allow ACLs are created before others are deleted,
+    /// because `allow.everyone.if.no.acl.found` opens a topic that has no ACL.
     private boolean apply() throws LinkException {
         var latest = link.link();
         if (latest == null || latest.getPaused() || latest.getPromoted()) {
@@ -157,17 +159,20 @@ public final class AccessSync {
         for (var keys : parts(added)) {
             track(TrackCopies.newBuilder().addAllAdded(keys));
         }
-        var changes =
-                Stream.concat(creations.stream(), deletions.stream())
-                        .collect(Collectors.partitioningBy(AccessSync::restricts));
-        if (!submitAll(changes.getOrDefault(true, List.of()))
-                || !submitAll(changes.getOrDefault(false, List.of()))) {
+        var created = creations.stream().collect(Collectors.partitioningBy(AccessSync::restricts));
+        var deleted = deletions.stream().collect(Collectors.partitioningBy(AccessSync::restricts));
+        boolean isDenied = submitAll(created.getOrDefault(true, List.of()));
+        boolean isCreated = isDenied && submitAll(created.getOrDefault(false, List.of()));
+        // A revocation does not wait for a creation that was rejected.
+        if (!submitAll(deleted.getOrDefault(true, List.of()))
+                || !isDenied
+                || !submitAll(deleted.getOrDefault(false, List.of()))) {
             return false;
         }
         for (var keys : parts(removed)) {
             track(TrackCopies.newBuilder().addAllRemoved(keys));
         }
-        return true;
+        return isCreated;
     }
 
     private static boolean restricts(MetadataCommand command) {
