@@ -119,6 +119,7 @@ public final class BrokerNode implements AutoCloseable {
         node.isCreatingUsers = !users.isEmpty() || !config.initialUsers().isEmpty();
         try {
             node.open(options);
+            InitialUserCreator.rejectMisspelled(users, node.quorum.image());
             if (node.isFirstStart) {
                 InitialUserCreator.seed(node.quorum, config.initialUsers());
             }

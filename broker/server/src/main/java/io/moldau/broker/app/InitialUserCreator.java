@@ -1,6 +1,9 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.api.security.SaltedPasswords;
+import io.moldau.broker.app.exit.ExitReason;
+import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.InitialUser;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -38,6 +41,17 @@ final class InitialUserCreator implements ImageListener {
     private InitialUserCreator(MetadataQuorum quorum, List<UserImage> users) {
         this.quorum = quorum;
         this.users = users;
+    }
+
+    /// A user that exists is accepted with any name, so that a node that an earlier version has
+    /// started with it starts again.
+    static void rejectMisspelled(List<UserImage> requested, ClusterImage image) {
+        for (var user : requested) {
+            var problem = NameSpelling.scramUserProblem(user.name());
+            if (problem.isPresent() && image.user(user.name()) == null) {
+                throw new StartupException(ExitReason.BAD_SETTING, problem.get());
+            }
+        }
     }
 
     /// Creates the missing users and waits for the result. If the cluster's feature level does not

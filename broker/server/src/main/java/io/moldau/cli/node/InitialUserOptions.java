@@ -1,6 +1,5 @@
 package io.moldau.cli.node;
 
-import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.app.AdminLogin;
 import io.moldau.cli.common.CliException;
@@ -58,7 +57,6 @@ public final class InitialUserOptions {
     /// Reads the password of `--admin-user` at the first call.
     Optional<AdminLogin> adminLogin(Map<String, String> environment) {
         if (admin != null && login.isEmpty()) {
-            CliException.rejectUsage(NameSpelling.scramUserProblem(admin));
             var source = new PasswordSource(passwordFile, PASSWORD_VARIABLE, PASSWORD_FILE);
             login = Optional.of(new AdminLogin(admin, source.readInitial(admin, environment)));
         }
@@ -104,7 +102,6 @@ public final class InitialUserOptions {
                 || !iterations.matches("\\d{1,9}")) {
             throw invalidScramOption();
         }
-        CliException.rejectUsage(NameSpelling.scramUserProblem(name));
         var credential = credential(mechanism, Integer.parseInt(iterations), password);
         return new UserImage(name, Map.of(mechanism, credential), false);
     }

@@ -11,12 +11,15 @@ import io.moldau.broker.admin.model.AccessModel.UserRequest;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.Main;
 import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.node.InitialUserOptions;
+import io.moldau.env.Clock;
+import io.moldau.testing.TestClients;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +29,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -145,6 +151,28 @@ class MisspelledNamesTest {
     }
 
     @Test
+    void aNodeStartsWithAMisspelledAdministratorThatExists() throws Exception {
+        try (var first = startIn("existing", "--add-scram", "SCRAM-SHA-256=[name=ana,password=p]");
+                var admin =
+                        TestClients.of("127.0.0.1:" + first.listeners().getFirst().port())
+                                .admin()) {
+            var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+            var user = new UserScramCredentialUpsertion("User:root", credential, "p");
+            admin.alterUserScramCredentials(List.of(user)).all().get();
+        }
+
+        try (var second =
+                startIn(
+                        "existing",
+                        "--admin-user",
+                        "User:root",
+                        "--admin-password-file",
+                        password)) {
+            assertThat(second.image().user("User:root").admin()).isTrue();
+        }
+    }
+
+    @Test
     void aUserFromKafkasApiCanBeChangedAndRemoved() {
         for (var name : List.of("old ", "User:old")) {
             assertThat(alterWithKafkaTool(name, "SCRAM-SHA-256=[password=p]"))
@@ -196,9 +224,17 @@ class MisspelledNamesTest {
     }
 
     private static void startWith(String... arguments) {
+        startIn("rejected", arguments).close();
+    }
+
+    private static BrokerNode startIn(String name, String... arguments) {
         var options = new InitialUserOptions();
         new CommandLine(options).parseArgs(arguments);
-        var _ = options.users(Map.of());
+        return InProcessNodes.startNode(
+                Map.of("log.dir", directory.resolve(name).toString()),
+                options.users(Map.of()),
+                Clock.system(),
+                InProcessNodes.OPTIONS);
     }
 
     private static String alterWithKafkaTool(String user, String setting) {
