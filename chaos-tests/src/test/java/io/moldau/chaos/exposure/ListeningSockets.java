@@ -1,9 +1,12 @@
 package io.moldau.chaos.exposure;
 
+import static org.awaitility.Awaitility.await;
+
 import io.moldau.chaos.packages.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,10 +38,18 @@ public final class ListeningSockets {
         return sockets;
     }
 
-    /// Returns the TCP and UDP sockets of the namespace in which `shell` runs.
+    /// Returns the TCP and UDP sockets of the namespace in which `shell` runs, once its node has
+    /// opened the port between nodes, which is the last.
     ///
     /// @param copies receives copies of the kernel's tables
     public static Map<String, String> ofInternet(Shell shell, Path copies)
+            throws IOException, InterruptedException {
+        await().atMost(Duration.ofMinutes(2))
+                .until(() -> copyAndRead(shell, copies).containsKey("tcp/9094"));
+        return ofInternet(copies);
+    }
+
+    private static Map<String, String> copyAndRead(Shell shell, Path copies)
             throws IOException, InterruptedException {
         for (var table : TABLES) {
             Files.writeString(

@@ -73,6 +73,9 @@ final class ObservedNode implements AutoCloseable {
                 .until(() ->
                         !process.isAlive() || Files.readString(log).contains("console available"));
         assertThat(process.isAlive()).as("the node runs: %s", Files.readString(log)).isTrue();
+        await("the port between nodes, which a single node opens last")
+                .atMost(TIMEOUT)
+                .until(() -> sockets().containsKey("tcp/9094"));
     }
 
     void runBeside(Class<?> program) throws Exception {
