@@ -3,6 +3,7 @@ package io.moldau.broker.net;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.Tasks;
 import java.util.Collection;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
@@ -34,11 +35,16 @@ final class RevocationMonitor implements AutoCloseable {
 
     /// Does not block. Calls that arrive before the check starts share it.
     void checkNow() {
-        if (isRequested.compareAndSet(false, true)) {
+        if (!isRequested.compareAndSet(false, true)) {
+            return;
+        }
+        try {
             thread.execute(() -> {
                 isRequested.set(false);
                 Tasks.runSafely(this::check, LOGGER, FAILURE);
             });
+        } catch (RejectedExecutionException _) {
+            // The metadata can still change after the server has closed its connections.
         }
     }
 
