@@ -226,8 +226,8 @@ final class IntendedDifferences {
                                     "A new password or the deletion of a credential closes the connections that have used the credential. The deletion of a user also removes its delegation tokens. Kafka keeps both.")
                             .withoutRule("AlterUserScramCredentials"),
                     safer(
-                                    "The deletion of the last administrator's login or ACL fails with POLICY_VIOLATION. Kafka accepts it, and nobody can then manage users and ACLs.")
-                            .withoutRule("AlterUserScramCredentials|DeleteAcls"),
+                                    "The deletion of the last administrator's login or ACL, and a Deny ACL that locks it out, fail with POLICY_VIOLATION. Kafka accepts them, and nobody can then manage users and ACLs.")
+                            .withoutRule("AlterUserScramCredentials|CreateAcls|DeleteAcls"),
                     safer(
                                     "The revocation of a delegation token closes its connections. Kafka keeps them until their sessions expire.")
                             .withoutRule("ExpireDelegationToken"),

@@ -35,7 +35,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// No deletion leaves a cluster without an administrator who can log in.
+/// No deletion or Deny ACL leaves a cluster without an administrator who can log in.
 class LastAdministratorTest {
     private static final AclBinding GUEST_ADMINISTERS =
             new AclBinding(
@@ -148,6 +148,29 @@ class LastAdministratorTest {
             assertRejected(
                     () -> guest.deleteAcls(List.of(GUEST_ADMINISTERS.toFilter())).all().get());
         }
+    }
+
+    @Test
+    void aDenyAclCannotLockOutTheLastAdministrator() throws Exception {
+        try (var nodes = start(Map.of());
+                var root = nodes.clients().admin();
+                var guest = guest(nodes)) {
+            root.createAcls(List.of(GUEST_ADMINISTERS)).all().get();
+            delete(root, "root", SCRAM_SHA_512);
+
+            for (var principal : List.of("User:guest", "User:*")) {
+                assertThatThrownBy(() -> deny(guest, principal))
+                        .hasCauseInstanceOf(PolicyViolationException.class)
+                        .hasMessageContaining("no administrator would be left");
+            }
+            deny(guest, "User:other");
+        }
+    }
+
+    private static void deny(Admin admin, String principal) throws Exception {
+        var entry =
+                new AccessControlEntry(principal, "*", AclOperation.ALTER, AclPermissionType.DENY);
+        admin.createAcls(List.of(new AclBinding(GUEST_ADMINISTERS.pattern(), entry))).all().get();
     }
 
     @Test

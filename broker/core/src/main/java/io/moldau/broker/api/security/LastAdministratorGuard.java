@@ -3,24 +3,31 @@ package io.moldau.broker.api.security;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.security.Administrators.Requester;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterUser;
+import io.moldau.metadata.MetadataCommand.CreateAcl;
 import io.moldau.metadata.MetadataCommand.DeleteAcl;
 import io.moldau.metadata.MetadataCommand.KeepAdministrator;
 import io.moldau.metadata.MetadataCommand.SecurityCommand;
 import io.moldau.metadata.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.jspecify.annotations.NullMarked;
 
-/// Rejects the deletion of a credential or an ACL that would leave no administrator. Thread-safe.
+/// Rejects the deletion of a credential or an ACL, and a new Deny ACL, that would leave no
+/// administrator. Thread-safe.
 ///
 /// Who is an administrator depends on the node's settings, so the node decides. The command names
 /// the one that remains, and the quorum rejects it if a concurrent change has removed that one. The
-/// node then decides again.
+/// node then decides again. The quorum does not evaluate Deny ACLs, so those are decided one at a
+/// time on each node.
 @NullMarked
 public final class LastAdministratorGuard implements AccessChanges {
     private final MetadataAccess metadata;
@@ -41,7 +48,7 @@ public final class LastAdministratorGuard implements AccessChanges {
             return metadata.submitAndPropagate(change);
         }
         var requester = requesterOf(client);
-        if (!metadata.image().supports(FeatureLevel.KEPT_ADMINISTRATOR)) {
+        if (!isCheckedByQuorum(change, metadata.image())) {
             return inTurn(() -> attempt(requester, change));
         }
         return attempt(requester, change)
@@ -54,7 +61,19 @@ public final class LastAdministratorGuard implements AccessChanges {
     private static boolean mayRemoveAdministrator(SecurityCommand change) {
         return (change instanceof AlterUser alter && !alter.deletions().isEmpty())
                 || (change instanceof DeleteAcl(var acl)
-                        && acl.pattern().resourceType() == ResourceType.CLUSTER);
+                        && acl.pattern().resourceType() == ResourceType.CLUSTER)
+                || (change instanceof CreateAcl(var added) && deniesAdministration(added));
+    }
+
+    private static boolean deniesAdministration(AclBinding acl) {
+        var operation = acl.entry().operation();
+        return acl.pattern().resourceType() == ResourceType.CLUSTER
+                && acl.entry().permissionType() == AclPermissionType.DENY
+                && (operation == AclOperation.ALTER || operation == AclOperation.ALL);
+    }
+
+    private static boolean isCheckedByQuorum(SecurityCommand change, ClusterImage image) {
+        return !(change instanceof CreateAcl) && image.supports(FeatureLevel.KEPT_ADMINISTRATOR);
     }
 
     private static Requester requesterOf(RequestContext client) {
@@ -99,12 +118,20 @@ public final class LastAdministratorGuard implements AccessChanges {
             return CompletableFuture.completedFuture(rejection(change));
         }
         return metadata.submitAndPropagate(
-                remaining.isPresent() && before.supports(FeatureLevel.KEPT_ADMINISTRATOR)
+                remaining.isPresent() && isCheckedByQuorum(change, before)
                         ? new KeepAdministrator(change, remaining.get())
                         : change);
     }
 
     private static Outcome rejection(SecurityCommand change) {
+        if (change instanceof CreateAcl) {
+            return new Outcome.Rejected(
+                    Errors.POLICY_VIOLATION,
+                    "The Deny ACL cannot be added, because no administrator would be left who can"
+                            + " change ACLs. First allow one that it does not match with 'moldau acls"
+                            + " allow --principal NAME --operation All --cluster', or add one to"
+                            + " super.users.");
+        }
         var subject =
                 change instanceof AlterUser alter
                         ? "The login of '%s'".formatted(alter.name())

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param nodeId the id of this node
 public record MetadataAclStore(
-        MetadataAccess metadata, int nodeId, boolean isEnforced, AccessChanges deletions)
+        MetadataAccess metadata, int nodeId, boolean isEnforced, AccessChanges changes)
         implements AclStore {
     /// Overlapping filters each delete and report the same ACL. This limits how far the matches of
     /// one request may exceed the number of ACLs.
@@ -42,8 +42,8 @@ public record MetadataAclStore(
         this(metadata, nodeId, isEnforced, (_, change) -> metadata.submitAndPropagate(change));
     }
 
-    MetadataAclStore deletingWith(AccessChanges changes) {
-        return new MetadataAclStore(metadata, nodeId, isEnforced, changes);
+    MetadataAclStore changingWith(AccessChanges other) {
+        return new MetadataAclStore(metadata, nodeId, isEnforced, other);
     }
 
     @Override
@@ -58,15 +58,15 @@ public record MetadataAclStore(
     @Override
     public CompletableFuture<List<AclCreateResult>> create(
             RequestContext client, List<AclBinding> acls) {
-        return Futures.inOrder(acls.stream().map(this::create).toList());
+        return Futures.inOrder(acls.stream().map(acl -> createOne(client, acl)).toList());
     }
 
-    private CompletableFuture<AclCreateResult> create(AclBinding acl) {
+    private CompletableFuture<AclCreateResult> createOne(RequestContext client, AclBinding acl) {
         return AclValidation.problem(acl)
                 .<ApiException>map(InvalidRequestException::new)
                 .or(() -> checkHostPatternSupport(acl.entry().host()))
                 .map(CompletableFuture::completedFuture)
-                .orElseGet(() -> errorOf(metadata.submitAndPropagate(new CreateAcl(acl))))
+                .orElseGet(() -> errorOf(changes.submit(client, new CreateAcl(acl))))
                 .thenApply(AclCreateResult::new);
     }
 
@@ -128,7 +128,7 @@ public record MetadataAclStore(
 
     private CompletableFuture<AclBindingDeleteResult> deleteOne(
             RequestContext client, AclBinding acl) {
-        return errorOf(deletions.submit(client, new DeleteAcl(acl)))
+        return errorOf(changes.submit(client, new DeleteAcl(acl)))
                 .thenApply(error -> new AclBindingDeleteResult(acl, error));
     }
 

@@ -17,7 +17,7 @@ public final class SecurityHandlers {
             Supplier<Administrators> administrators) {
         var guard = new LastAdministratorGuard(node.metadata(), administrators);
         var acls =
-                aclStore instanceof MetadataAclStore stored ? stored.deletingWith(guard) : aclStore;
+                aclStore instanceof MetadataAclStore stored ? stored.changingWith(guard) : aclStore;
         var tokens =
                 new DelegationTokenOperations(
                         node.metadata(), delegationTokens, node.settings(), node.clock());
