@@ -21,7 +21,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.protocol.Errors;
 
 /// The HTTP server of the admin endpoint.
@@ -115,14 +118,23 @@ public final class AdminServer implements AutoCloseable {
 
     /// Probes have no client certificate. The API requires one if the listener does.
     private static HttpTls withOptionalCertificate(HttpTls listener) {
-        return client ->
-                listener.engine(client)
+        return new HttpTls() {
+            @Override
+            public CompletableFuture<SSLEngine> engine(InetSocketAddress client) {
+                return listener.engine(client)
                         .thenApply(engine -> {
                             if (engine.getNeedClientAuth()) {
                                 engine.setWantClientAuth(true);
                             }
                             return engine;
                         });
+            }
+
+            @Override
+            public Predicate<SSLSession> newTrustCheck() {
+                return listener.newTrustCheck();
+            }
+        };
     }
 
     private final class Service implements HttpService {

@@ -39,6 +39,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -95,6 +97,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpService service;
     private final HttpLimits limits;
     private final Executor handlers;
+    private final Predicate<SSLSession> isTrusted;
     private final HttpInput input = new HttpInput(this::advance);
     private final Queue<HttpObject> decoded = new ArrayDeque<>();
     private State state = State.IDLE;
@@ -107,11 +110,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean hasReceivedBytes;
 
     HttpConnection(
-            SocketChannel channel, HttpService service, HttpLimits limits, Executor handlers) {
+            SocketChannel channel,
+            HttpService service,
+            HttpLimits limits,
+            Executor handlers,
+            Predicate<SSLSession> isTrusted) {
         this.channel = channel;
         this.service = service;
         this.limits = limits;
         this.handlers = handlers;
+        this.isTrusted = isTrusted;
     }
 
     /// Adds the handlers to the pipeline. Nothing is read before [#advance].
@@ -241,6 +249,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @SuppressWarnings("CatchingUnchecked") // Reported to the client.
     private void handle(Request current, HttpExchange exchange) {
         try {
+            var tls = exchange.tls();
+            if (tls != null && !isTrusted.test(tls)) {
+                whileHandling(current, this::close); // The next handshake tells the client why.
+                return;
+            }
             var reply = service.respond(exchange);
             var head = ResponseHead.of(reply, exchange.responseHeaders());
             whileHandling(current, () -> respond(current, head, reply.body()));

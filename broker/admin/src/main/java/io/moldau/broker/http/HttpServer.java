@@ -133,7 +133,10 @@ public final class HttpServer implements AutoCloseable {
         }
         connections.add(channel);
         var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
-        var connection = new HttpConnection(channel, service, options.limits(), options.handlers());
+        var isTrusted = options.tls().map(HttpTls::newTrustCheck).orElse(_ -> true);
+        var connection =
+                new HttpConnection(
+                        channel, service, options.limits(), options.handlers(), isTrusted);
         connection.open(options.tls().isPresent());
         if (options.tls().isEmpty()) {
             channel.eventLoop().execute(connection::advance);

@@ -197,8 +197,7 @@ final class AdminEndpoint implements AutoCloseable {
                         allowedHosts(config, hostPort),
                         routes,
                         api,
-                        tlsListener.map(listener ->
-                                client -> listener.get().tls().orElseThrow().engine(client)));
+                        tlsListener.map(ListenerHttpTls::new));
     }
 
     static AllowedHosts allowedHosts(BrokerConfig config, HostPort hostPort) {

@@ -80,15 +80,7 @@ final class SchemaRegistryPort {
         try {
             var server =
                     node.components()
-                            .add(
-                                    service.open(
-                                            address,
-                                            tlsListener.map(listener ->
-                                                    client ->
-                                                            listener.get()
-                                                                    .tls()
-                                                                    .orElseThrow()
-                                                                    .engine(client))));
+                            .add(service.open(address, tlsListener.map(ListenerHttpTls::new)));
             var host =
                     server.address().getAddress().isAnyLocalAddress() ? "localhost" : listen.host();
             return (tlsListener.isPresent() ? "https://" : "http://")

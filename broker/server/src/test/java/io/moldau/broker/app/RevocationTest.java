@@ -1,15 +1,21 @@
 package io.moldau.broker.app;
 
 import static io.moldau.broker.app.TestNodes.PASSWORD;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.env.TestCertificateAuthority;
 import io.moldau.testing.TestClients;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -17,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -31,15 +38,19 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.apache.kafka.common.security.token.delegation.DelegationToken;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -314,6 +325,32 @@ class RevocationTest {
     }
 
     @Test
+    void aThrottledExportReturnsNoRecordsAfterItsUserIsRemoved() throws Exception {
+        setPassword(root, "exporter", PASSWORD);
+        createReadableTopic("exporter");
+        var rate = new ClientQuotaAlteration.Op("consumer_byte_rate", 1000.0);
+        var entity = new ClientQuotaEntity(Map.of("user", "exporter"));
+        root.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, List.of(rate))))
+                .all()
+                .get();
+        var api = nodes.api(2).login("exporter", PASSWORD);
+        Callable<String> export =
+                () -> api.send("GET", "/api/v1/topics/exporter/export?from=oldest", "").body();
+        try (var producer = nodes.clients().producer();
+                var thread = Executors.newSingleThreadExecutor()) {
+            producer.send(new ProducerRecord<>("exporter", "secret".repeat(40_000))).get();
+            assertThat(export.call()).contains("secret"); // Uses the quota of several minutes.
+            var running = thread.submit(export);
+            root.describeUserScramCredentials().users().get();
+
+            remove("exporter");
+
+            assumeFalse(running.isDone(), "the export has ended before the removal");
+            assertThat(running.get()).contains("AUTHENTICATION_REQUIRED").doesNotContain("secret");
+        }
+    }
+
+    @Test
     void aReplacedTruststoreEndsTheConnectionsOfTheCertificatesThatItRejects(@TempDir Path home)
             throws Exception {
         var former = new TestCertificateAuthority(home.resolve("former"));
@@ -321,25 +358,54 @@ class RevocationTest {
         var trusted = home.resolve("trusted.pem");
         Files.writeString(
                 trusted, Files.readString(former.trusted()) + Files.readString(next.trusted()));
+        var adminAddress = TestNodes.freeAddresses(1).getFirst();
         var settings =
                 Map.of(
                         "listeners", "SSL://127.0.0.1:0",
+                        "admin.listen", adminAddress,
+                        "admin.tls", "true",
                         "ssl.client.auth", "required",
                         "ssl.keystore.type", "PEM",
                         "ssl.keystore.location", next.pem("node").toString(),
                         "ssl.truststore.type", "PEM",
                         "ssl.truststore.location", trusted.toString(),
                         "log.dir", home.resolve("data").toString());
+        var droppedKeys = former.pem("dropped");
+        var keptKeys = next.pem("kept");
         try (var node = InProcessNodes.startNode(settings);
-                var dropped = connect(certificate(node, former.pem("dropped"), next));
-                var kept = connect(certificate(node, next.pem("kept"), next))) {
+                var dropped = connect(certificate(node, droppedKeys, next));
+                var kept = connect(certificate(node, keptKeys, next));
+                var droppedHttps = https(adminAddress, certificate(node, droppedKeys, next));
+                var keptHttps = https(adminAddress, certificate(node, keptKeys, next))) {
             var broker = kept.anyBroker();
+            assertThat(isServed(droppedHttps)).isTrue();
+            assertThat(isServed(keptHttps)).isTrue();
 
             Files.copy(next.trusted(), trusted, StandardCopyOption.REPLACE_EXISTING);
 
             awaitDisconnect(dropped);
             assertThat(kept.metadata(broker, List.of()).brokers()).hasSize(1);
+            assertThat(isServed(droppedHttps)).isFalse();
+            assertThat(isServed(keptHttps)).isTrue();
         }
+    }
+
+    private static Socket https(String address, Map<String, Object> settings) throws IOException {
+        try (var factory = new DefaultSslEngineFactory()) {
+            factory.configure(new ConfigDef().withClientSslSupport().parse(settings));
+            var uri = URI.create("https://" + address);
+            return factory.sslContext()
+                    .getSocketFactory()
+                    .createSocket(uri.getHost(), uri.getPort());
+        }
+    }
+
+    /// Returns false if the node closes the connection instead of responding.
+    private static boolean isServed(Socket socket) throws IOException {
+        socket.getOutputStream()
+                .write("HEAD /livez HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(UTF_8));
+        var head = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+        return head.lines().takeWhile(line -> !line.isEmpty()).count() > 0;
     }
 
     private static Map<String, Object> certificate(

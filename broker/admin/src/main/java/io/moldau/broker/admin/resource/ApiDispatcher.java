@@ -190,18 +190,36 @@ public final class ApiDispatcher implements HttpApi {
             exchange.responseHeaders().set("Set-Cookie", login.cookie());
             return json(route.response(), login.session());
         }
+        var users = cluster.image().users();
         var caller = authenticator.authenticate(peer, isChange(route));
         if (route.equals(ApiRoutes.LOGOUT)) {
             exchange.responseHeaders().set("Set-Cookie", authenticator.logout(peer));
             return json(route.response(), new Empty());
         }
-        var response =
-                handleAs(caller, route, exchange.target(), bind(match, exchange, BODY_BYTES_MAX));
+        boolean isStoredUser = users.containsKey(caller.principal().getName());
+        var request = bind(match, exchange, BODY_BYTES_MAX);
+        if (isStoredUser) {
+            rejectIfRemoved(caller);
+        }
+        var response = handleAs(caller, route, exchange.target(), request);
+        if (isStoredUser && !isChange(route)) {
+            rejectIfRemoved(caller);
+        }
         exchange.responseHeaders()
                 .set(
                         ApiRoutes.CLUSTER_ID_HEADER,
                         URLEncoder.encode(cluster.image().clusterId(), UTF_8));
         return response;
+    }
+
+    /// The client decides how long its body takes, and a read can wait for a permit or a quota.
+    private void rejectIfRemoved(Caller caller) {
+        if (cluster.image().user(caller.principal().getName()) == null) {
+            throw new ApiException(
+                    403,
+                    ApiError.AUTHENTICATION_REQUIRED,
+                    "The user was removed while its request was running. Log in as another user.");
+        }
     }
 
     private Download handleAs(Caller caller, ApiRoute<?, ?> route, URI target, Object request) {
