@@ -131,17 +131,20 @@ public record PeerProtectionPolicy(
         if (inputs.listener().isEmpty() && !inputs.expectsAuthentication()) {
             return unprotected(inputs);
         }
-        var remedy =
-                inputs.listener()
-                        .map(listener ->
-                                "to protect it with %s, restart each node with cluster.protection=optional, then each with cluster.protection=required"
-                                        .formatted(listener))
-                        .orElse(ADD_SECRET);
         return open(
                 inputs,
                 "%s, because this cluster was bootstrapped without protection: %s"
-                        .formatted(ANYONE, remedy),
+                        .formatted(ANYONE, rollingRemedy(inputs)),
                 Level.ERROR);
+    }
+
+    /// A secret would replace the TLS of a listener, and cut off the nodes that still use it.
+    private static String rollingRemedy(PeerProtectionInputs inputs) {
+        return inputs.listener()
+                .map(listener ->
+                        "to protect it with %s, restart each node with cluster.protection=optional, then each with cluster.protection=required"
+                                .formatted(listener))
+                .orElse(ADD_SECRET);
     }
 
     private static PeerProtectionPolicy byListener(
@@ -226,8 +229,8 @@ public record PeerProtectionPolicy(
                         && policy.history != PeerProtectionHistory.AUTHENTICATED;
         return isOpenByDefault && inputs.protectsClients()
                 ? Optional.of(
-                        "the cluster protects its clients but its nodes do not authenticate each other, so it admits no new node: %s, and give this node the same secret"
-                                .formatted(ADD_SECRET))
+                        "the cluster protects its clients but its nodes do not authenticate each other, so it admits no new node: %s, and give this node the same settings"
+                                .formatted(rollingRemedy(inputs)))
                 : Optional.empty();
     }
 

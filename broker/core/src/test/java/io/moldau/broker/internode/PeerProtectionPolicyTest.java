@@ -257,6 +257,15 @@ class PeerProtectionPolicyTest {
     }
 
     @Test
+    void aRefusedNodeIsToldToUseTheListenerOfTheCluster() {
+        becomeMember(PeerProtectionHistory.OPEN);
+
+        assertThat(NodeSettings.plan(data, AUTHORIZER, SASL_NODES).joinRefusal().orElseThrow())
+                .contains("cluster.protection=optional")
+                .doesNotContain("cluster.secret");
+    }
+
+    @Test
     void aPortThatLocalNodesHaveJoinedStaysOnLoopback() {
         becomeMember(PeerProtectionHistory.CONFINED);
 
