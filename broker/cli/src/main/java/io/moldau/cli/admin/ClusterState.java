@@ -70,10 +70,18 @@ public record ClusterState(
     /// responded to the quorum's leader recently.
     private Node controller(QuorumInfo.Node member) {
         var endpoint = member.endpoints().getFirst();
-        boolean timedOut =
-                lastContactMs(quorum.leaderId()) - lastContactMs(member.nodeId())
-                        > CONTACT_TIMEOUT_MS;
-        return new Node(member.nodeId(), endpoint.host(), endpoint.port(), null, timedOut);
+        int id = member.nodeId();
+        return new Node(id, endpoint.host(), endpoint.port(), null, hasLostContact(id));
+    }
+
+    boolean hasLostContact(int id) {
+        return lastContactMs(quorum.leaderId()) - lastContactMs(id) > CONTACT_TIMEOUT_MS;
+    }
+
+    /// Whether the node has joined the quorum, but its first start has not completed.
+    boolean isUnregisteredMember(int id) {
+        return voter(id).or(() -> observer(id)).isPresent()
+                && allNodes().stream().noneMatch(node -> node.id() == id);
     }
 
     private long lastContactMs(int id) {

@@ -158,6 +158,10 @@ public final class NodesCommand extends CommandGroup {
         @Override
         protected void run(Admin admin) throws Exception {
             var cluster = ClusterState.describe(admin);
+            if (cluster.isUnregisteredMember(nodeId)) {
+                removeUnregistered(admin, cluster);
+                return;
+            }
             cluster.node(nodeId);
             long replicas = cluster.replicaCount(nodeId);
             if (!force && replicas > 0) {
@@ -197,6 +201,14 @@ public final class NodesCommand extends CommandGroup {
                         "The replication factor of %s is now lower; after adding a node, raise it with moldau topics alter --replication-factor."
                                 .formatted(String.join(", ", reduced)));
             }
+        }
+
+        private void removeUnregistered(Admin admin, ClusterState cluster) throws Exception {
+            if (!force && !cluster.hasLostContact(nodeId)) {
+                throw CliException.failure(whyNotStopped(cluster));
+            }
+            unregister(admin, nodeId);
+            printStatus("Node %s was removed.".formatted(nodeId));
         }
 
         private String whyNotStopped(ClusterState cluster) {

@@ -88,11 +88,14 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
     }
 
     @Override
+    public boolean isMember(int nodeId) {
+        return new QuorumMembers(cluster.quorum(), cluster.self())
+                .all().stream().anyMatch(peer -> peer.nodeId() == nodeId);
+    }
+
+    @Override
     public CompletableFuture<Result> removeMember(int nodeId) {
-        boolean isMember =
-                new QuorumMembers(cluster.quorum(), cluster.self())
-                        .all().stream().anyMatch(peer -> peer.nodeId() == nodeId);
-        return isMember
+        return isMember(nodeId)
                 ? change(Change.REMOVE, nodeId, Optional.empty())
                 : CompletableFuture.completedFuture(new Result(Errors.NONE, ""));
     }

@@ -173,4 +173,17 @@ class MissingProtectionTest {
 
         assertNeedsRemoval(() -> join(2, "wiped", SASL), "authorizer");
     }
+
+    /// It would otherwise keep every later upgrade from being finalized.
+    @Test
+    void refusedNodeCanBeRemovedFromTheQuorum() {
+        join(1, "first", ACLS + ALLOW);
+        await().atMost(TestNodes.TIMEOUT).until(() -> nodes.areReady(1));
+        assertNeedsRemoval(() -> join(2, "second", ""), "authorizer");
+
+        await().atMost(TestNodes.TIMEOUT).untilAsserted(() -> run("nodes remove 2"));
+
+        await().atMost(TestNodes.TIMEOUT)
+                .until(() -> command("nodes remove 2").text().contains("There is no node 2"));
+    }
 }

@@ -16,7 +16,8 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// Removes a node's registration (KIP-500) and, unlike Kafka, its membership in the metadata
 /// quorum. The node can rejoin only with an empty data directory. It stays in the replica lists of
-/// its partitions until they are reassigned.
+/// its partitions until they are reassigned. A member that was stopped before it registered is
+/// removed too.
 public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges changes)
         implements RequestHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
     private static final int ATTEMPTS = 3;
@@ -26,10 +27,7 @@ public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges chan
             RequestContext context, UnregisterBrokerRequestData request) {
         int nodeId = request.brokerId();
         if (metadata.image().node(nodeId) == null) {
-            return reject(
-                    request,
-                    Errors.BROKER_ID_NOT_REGISTERED,
-                    "Node %s is not registered.".formatted(nodeId));
+            return removeUnregistered(request);
         }
         var rejection = RetentionDefaults.removalRejection(nodeId, metadata.image());
         if (rejection.isPresent()) {
@@ -41,6 +39,22 @@ public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges chan
                                 ? metadata.submit(new UnregisterNode(nodeId))
                                         .thenApply(outcome -> response(request, outcome))
                                 : reject(request, result.error(), result.message()));
+    }
+
+    private CompletableFuture<UnregisterBrokerResponseData> removeUnregistered(
+            UnregisterBrokerRequestData request) {
+        int nodeId = request.brokerId();
+        if (!changes.isMember(nodeId)) {
+            return reject(
+                    request,
+                    Errors.BROKER_ID_NOT_REGISTERED,
+                    "Node %s is not registered.".formatted(nodeId));
+        }
+        return removeMember(nodeId, ATTEMPTS)
+                .thenApply(result ->
+                        result.error() == Errors.NONE
+                                ? new UnregisterBrokerResponseData()
+                                : errorResponse(request, result.error(), result.message()));
     }
 
     /// The removed node may have been the controller until a moment ago. Kafka's admin client

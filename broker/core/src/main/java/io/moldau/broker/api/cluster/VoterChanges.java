@@ -23,6 +23,9 @@ public interface VoterChanges {
     /// @param isForced skips the check that the resulting majority is online
     CompletableFuture<Result> removeVoter(int nodeId, Optional<Uuid> directoryId, boolean isForced);
 
+    /// Whether the node is a voter or an observer.
+    boolean isMember(int nodeId);
+
     /// Removes a node from the quorum. Also succeeds if the node is not a member.
     CompletableFuture<Result> removeMember(int nodeId);
 }

@@ -52,6 +52,11 @@ class VoterHandlersTest {
         }
 
         @Override
+        public boolean isMember(int nodeId) {
+            return false;
+        }
+
+        @Override
         public CompletableFuture<Result> removeMember(int nodeId) {
             return recordCall("expel %s".formatted(nodeId));
         }
