@@ -32,6 +32,8 @@ class EnvelopeEventsTest {
                     "alter.connection.skip_acls",
                     "alter.connection.skip_quotas",
                     "alter.connection.skip_offsets",
+                    // Only nodes of version 0.5.0 read it. Others read leave_source_open.
+                    "promote.fence_source",
                     // A report, which changes nothing but the console's page.
                     "save_comparison");
 
