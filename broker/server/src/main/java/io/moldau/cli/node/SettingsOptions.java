@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -101,14 +102,34 @@ public final class SettingsOptions {
         if (data != null) {
             commandLine.put("log.dirs", absolute(data));
         }
-        if (listen != null) {
-            commandLine.put("listeners", "PLAINTEXT://" + checkedAddress(listen));
-        }
         if (join != null) {
             commandLine.put("cluster.join", join);
         }
         var file = file(environment).map(SettingsOptions::read).orElseGet(Map::of);
+        if (listen != null) {
+            var listener = "PLAINTEXT://" + checkedAddress(listen);
+            requireNoSecuredListener(new SettingSources(file, environment, commandLine));
+            commandLine.put("listeners", listener);
+        }
         return new SettingSources(file, environment, commandLine);
+    }
+
+    private static void requireNoSecuredListener(SettingSources replaced) {
+        if (!replaced.file().containsKey("listeners")
+                && replaced.environment().keySet().stream()
+                        .noneMatch(name -> name.endsWith("_LISTENERS"))) {
+            return;
+        }
+        for (var listener : BrokerConfig.load(replaced).listeners()) {
+            // The new listener has the name PLAINTEXT, and so that name's protocol.
+            if (listener.securityProtocol() != SecurityProtocol.PLAINTEXT
+                    && !listener.name().equals("PLAINTEXT")) {
+                throw new CliException(
+                        ExitStatus.BAD_SETTING,
+                        "--listen would replace the listener %s with one that has no TLS and no login. Change its address in listeners instead."
+                                .formatted(listener.name()));
+            }
+        }
     }
 
     private SettingSources withDirectory(SettingSources given) {
@@ -160,9 +181,9 @@ public final class SettingsOptions {
     }
 
     private static String checkedAddress(String address) {
-        if (!address.matches(".*:\\d{1,5}")) {
+        if (!address.matches("[^/]*:\\d{1,5}")) {
             throw CliException.usage(
-                    "%s is not a valid listen address; use HOST:PORT, such as localhost:9092 or :9092."
+                    "%s is not a valid listen address; use HOST:PORT, such as localhost:9092 or :9092. For TLS or a login, set listeners instead."
                             .formatted(address));
         }
         return address;
