@@ -41,11 +41,11 @@ public final class ClientProtectionRules {
     /// @param imported what Kafka had on this node, if it was imported
     public static Optional<String> startRejection(
             BrokerConfig started, ClusterImage image, @Nullable ClientProtection imported) {
-        var self = image.node(started.nodeId());
-        boolean isKnown = self != null && self.isBroker();
+        var broker = Optional.ofNullable(image.node(started.nodeId())).filter(NodeImage::isBroker);
+        boolean isKnown = broker.isPresent();
         var baselines = new ArrayList<Baseline>();
         var report = reportOf(started.nodeId(), image);
-        var previous = isKnown ? Optional.of(protectionOf(self, image)) : report;
+        var previous = broker.map(node -> protectionOf(node, image)).or(() -> report);
         previous.map(own ->
                         new Baseline(
                                 own,

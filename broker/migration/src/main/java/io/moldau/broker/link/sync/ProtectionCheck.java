@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record ProtectionCheck(LinkContext link, SourceCluster source) {
     /// Stands for the topics that the source creates later. Only the ACLs for all topics match it.
-    private static final String LATER_TOPICS = "(any later topic)";
+    private static final String LATER_TOPICS = "a topic that the source creates later";
 
     void run(Collection<String> topics) throws LinkException {
         var local = ReadProtection.of(link.image(), link.settings().get());
