@@ -78,6 +78,9 @@
                     <exclude>**/com/google/common/net/HostSpecifier.class</exclude>
                     <exclude>META-INF/native/*resolver_dns_native_macos*</exclude>
                     <exclude>**/javax/annotation/concurrent/**</exclude>
+                    <!-- Of Google's common protos, the messages of products that no class refers to. -->
+                    <exclude>com/google/apps/**</exclude>
+                    <exclude>com/google/shopping/**</exclude>
                   </excludes>
                 </filter>
                 <!-- Of Kafka's server jars, only the generated record classes. -->
