@@ -119,10 +119,10 @@ public final class BrokerNode implements AutoCloseable {
         node.isCreatingUsers = !users.isEmpty() || !config.initialUsers().isEmpty();
         try {
             node.open(options);
-            InitialUserCreator.rejectMisspelled(users, node.quorum.image());
             if (node.isFirstStart) {
                 InitialUserCreator.seed(node.quorum, config.initialUsers());
             }
+            InitialUserCreator.rejectMisspelled(users, node.quorum.image());
             InitialUserCreator.ensure(node.quorum, users);
             node.isCreatingUsers = false;
             node.socketServer.startAccepting();
