@@ -76,6 +76,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
     private final Set<TopicPartition> unresolvedMoves = ConcurrentHashMap.newKeySet();
 
     private List<InterruptedMoves.Move> interruptedMoves = List.of();
+    private volatile boolean hasJournals;
     private volatile Set<Uuid> trashedAtStart = Set.of();
     private volatile @Nullable Set<TopicPartition> foundAtStart;
     private final AtomicLong corruptions = new AtomicLong();
@@ -217,7 +218,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
 
     /// The last release would not replay a journal, so none exists while a rollback is possible.
     private void enableJournals(ClusterImage image) {
-        if (image.supports(FeatureLevel.DURABLE_WRITES)) {
+        // Enabling takes the lock that appends use, so it is not repeated for every image.
+        if (!hasJournals && image.supports(FeatureLevel.DURABLE_WRITES)) {
+            hasJournals = true;
             managedDirectories.forEach(ManagedDirectory::enableJournal);
         }
     }
