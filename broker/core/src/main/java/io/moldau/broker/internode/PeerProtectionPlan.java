@@ -15,6 +15,7 @@ import io.moldau.proto.admin.AdminNodesGrpc;
 import io.moldau.proto.logstarts.LogStartsGrpc;
 import io.moldau.proto.replication.ReplicationGrpc;
 import io.moldau.proto.share.SharePartitionsGrpc;
+import io.moldau.proto.trash.TrashedLogAgesGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -202,6 +203,7 @@ public final class PeerProtectionPlan {
                         ReplicationGrpc.SERVICE_NAME,
                         SharePartitionsGrpc.SERVICE_NAME,
                         LogStartsGrpc.SERVICE_NAME,
+                        TrashedLogAgesGrpc.SERVICE_NAME,
                         AdminNodesGrpc.SERVICE_NAME));
     }
 }

@@ -21,6 +21,7 @@ import io.moldau.peer.PeerProtection;
 import io.moldau.peer.PeerServer;
 import io.moldau.proto.quorum.AppendResponse;
 import io.moldau.proto.replication.ReplicationGrpc;
+import io.moldau.proto.trash.TrashedLogAgesGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 public class ListenerProtectionTest {
     private static final String METADATA = "test.Metadata";
     private static final String RECORDS = ReplicationGrpc.SERVICE_NAME;
+    private static final String TRASH = TrashedLogAgesGrpc.SERVICE_NAME;
     private static final String MUTUAL = internal("SSL") + "\nssl.client.auth=required";
     private static final String AUTHORIZER =
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -148,7 +150,7 @@ public class ListenerProtectionTest {
         var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         var server = PeerServer.open(loopback, protection);
         opened.add(server);
-        for (var service : List.of(METADATA, RECORDS)) {
+        for (var service : List.of(METADATA, RECORDS, TRASH)) {
             server.serveOnEventLoop(
                     ServerServiceDefinition.builder(service)
                             .addMethod(
@@ -437,6 +439,8 @@ public class ListenerProtectionTest {
 
         assertStatus(Status.Code.OK, anonymous(), port, METADATA);
         assertStatus(Status.Code.UNAUTHENTICATED, anonymous(), port, RECORDS);
+        assertStatus(Status.Code.UNAUTHENTICATED, anonymous(), port, TRASH);
+        assertStatus(Status.Code.OK, node(settings), port, TRASH);
         assertAccepted(node(settings), port);
     }
 
