@@ -121,6 +121,8 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <!-- Immutable maps that share structure: the metadata image changes without being copied. -->
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>5.0.0</version></dependency>
+      <!-- Reads the byte order mark of the text files that users supply, which the JDK and the other libraries do not. -->
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.22.0</version></dependency>
       <!-- Bounded caches, mainly of open segment files. -->
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.3.1</version></dependency>
       <!-- Command line parsing, help texts and completion. -->

@@ -8,6 +8,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,23 +19,58 @@ class TextFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-    void readsEveryUnicodeEncodingWithAndWithoutBom(String encoding) throws IOException {
-        for (var bom : new String[] {"", "\ufeff"}) {
-            // given
-            var file = file(bom + "broker.rack=서울\r\nnode.id=7", Charset.forName(encoding));
+    void readsTheEncodingThatAByteOrderMarkNames(String encoding) throws IOException {
+        // given
+        var file = file("\ufeffbroker.rack=서울\r\nnode.id=7", Charset.forName(encoding));
 
-            // when
-            var settings = TextFile.properties(file);
+        // when
+        var settings = TextFile.properties(file);
 
-            // then
-            assertThat(settings)
-                    .hasSize(2)
-                    .containsEntry("broker.rack", "서울")
-                    .containsEntry("node.id", "7");
-            try (var lines = TextFile.lines(file)) {
-                assertThat(lines.lines()).containsExactly("broker.rack=서울", "node.id=7");
-            }
+        // then
+        assertThat(settings)
+                .hasSize(2)
+                .containsEntry("broker.rack", "서울")
+                .containsEntry("node.id", "7");
+        try (var lines = TextFile.lines(file)) {
+            assertThat(lines.lines()).containsExactly("broker.rack=서울", "node.id=7");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void rejectsAWideEncodingWithoutAByteOrderMark(String encoding) throws IOException {
+        // given
+        var file = file("ssl.key.password=green\r\n", Charset.forName(encoding));
+        var message = file + ", line 1: " + TextFile.ZERO_BYTES;
+
+        // then
+        assertThatThrownBy(() -> TextFile.properties(file)).hasMessage(message);
+        assertThatThrownBy(() -> TextFile.text(file)).hasMessage(message);
+        try (var lines = TextFile.lines(file)) {
+            assertThatThrownBy(lines::readLine).hasMessage(message);
+        }
+        assertThatThrownBy(() -> PemFile.text(file)).hasMessageEndingWith("save it as UTF-8");
+    }
+
+    @Test
+    void aContinuedValueIsNotAComment() throws IOException {
+        // given
+        var file = file("broker.rack=a\\\n  #ü\n", StandardCharsets.ISO_8859_1);
+
+        // then
+        assertThatThrownBy(() -> TextFile.properties(file))
+                .hasMessageContaining("line 2: the encoding of #? is not known");
+    }
+
+    @Test
+    void reportsTheLineOfTruncatedUtf16() throws IOException {
+        // given
+        var file = file("node.id=7\nbroker.rack=a", StandardCharsets.UTF_16);
+        Files.write(file, new byte[] {'b'}, StandardOpenOption.APPEND);
+
+        // then
+        assertThatThrownBy(() -> TextFile.properties(file))
+                .hasMessageContaining("line 2: the encoding of broker.rack=a? is not known");
     }
 
     @ParameterizedTest
@@ -65,7 +101,7 @@ class TextFileTest {
         assertThatThrownBy(() -> TextFile.properties(file))
                 .hasMessage(
                         file
-                                + ", line 2: the encoding of broker.rack=Z\\xfcrich is not known;"
+                                + ", line 2: the encoding of broker.rack=Z?rich is not known;"
                                 + " save the file as UTF-8, or write such characters as \\uXXXX");
     }
 

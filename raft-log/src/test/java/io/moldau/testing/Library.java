@@ -27,6 +27,7 @@ enum Library {
     WIRE("com.squareup.wire", "kotlin.ranges"),
     JSON_SCHEMA("com.networknt.schema"),
     CEL("dev.cel"),
+    COMMONS_IO("org.apache.commons.io"),
     FASTCSV("de.siegmar.fastcsv"),
     GUAVA("com.google.common"),
     RE2J("com.google.re2j"),

@@ -2,6 +2,7 @@ package io.moldau.broker.config;
 
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.TextFile;
+import io.moldau.env.UnreadableTextException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -85,6 +86,9 @@ final class ContainerImageVariables {
                 text.append(line).append('\n');
             }
             return text.toString().stripTrailing();
+        } catch (UnreadableTextException undecodable) {
+            throw new InvalidSettingException(
+                    "%s needs the file %s.".formatted(variable, undecodable.getMessage()));
         } catch (IOException unreadable) {
             throw new InvalidSettingException(
                     "%s needs the file %s, which cannot be read (%s); mount it, or correct its permissions."

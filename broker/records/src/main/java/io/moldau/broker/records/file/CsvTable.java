@@ -70,6 +70,7 @@ final class CsvTable {
 
     private void readHeader() throws IOException {
         var first = firstLine();
+        InputFields.requireNoZeroBytes(first);
         var declaration = DECLARATION.matcher(first.strip());
         separator =
                 delimiter != null

@@ -9,6 +9,7 @@ import io.moldau.broker.records.value.Numbers;
 import io.moldau.broker.records.value.TimeValue;
 import io.moldau.broker.records.value.Times;
 import io.moldau.broker.records.value.UntypedText;
+import io.moldau.env.TextFile;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,19 @@ final class InputFields {
         }
     }
 
-    /// @param text read by [io.moldau.env.TextFile#markingMalformed]
+    /// @param text read by [TextFile#markingMalformed]
     static String requireDecodable(String text) {
         if (Bytes.hasUnpairedSurrogate(text)) {
             throw new CodecException("The text is not UTF-8. Save the file as UTF-8.");
         }
         return text;
+    }
+
+    /// @param line one that cannot contain U+0000: JSON, or the names of columns
+    static void requireNoZeroBytes(String line) {
+        if (line.indexOf(0) >= 0) {
+            throw new CodecException("Cannot read the line: %s.".formatted(TextFile.ZERO_BYTES));
+        }
     }
 
     static @Nullable Integer partition(@Nullable Object field) {

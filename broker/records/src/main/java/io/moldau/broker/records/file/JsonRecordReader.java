@@ -71,6 +71,7 @@ public final class JsonRecordReader implements RecordReader {
         if (json == null) {
             return null;
         }
+        InputFields.requireNoZeroBytes(json);
         if (json.contains("}\r{")) {
             throw new CodecException(
                     "The lines end in carriage returns. Save the file with line feeds.");

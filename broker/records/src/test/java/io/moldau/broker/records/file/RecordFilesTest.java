@@ -6,6 +6,8 @@ import static io.moldau.broker.records.TestRecords.utf8;
 import static io.moldau.broker.records.TestRecords.view;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -198,6 +200,17 @@ class RecordFilesTest {
                                 content.replace('~', '\n').getBytes(ISO_8859_1),
                                 DataFormat.AUTO))
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"json, {\"value\": 1}", "csv, value~a", "rows, id;name~1;a"})
+    void refusesUtf16WithoutAByteOrderMark(String format, String content) {
+        for (var charset : List.of(UTF_16LE, UTF_16BE)) {
+            var file = content.replace('~', '\n').getBytes(charset);
+
+            assertThatThrownBy(() -> read(format, file, DataFormat.AUTO))
+                    .hasMessageContaining("UTF-16 without a byte order mark");
+        }
     }
 
     @Test
