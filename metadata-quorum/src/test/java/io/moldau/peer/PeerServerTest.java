@@ -246,6 +246,7 @@ class PeerServerTest {
                 new PeerTls(
                         untrusted.certificateChain(),
                         untrusted.privateKey(),
+                        Optional.empty(),
                         tls.trustedCertificates());
         for (var other : new PeerTls[] {null, untrusted, trustsUs}) {
             try (var untrustedClient = PeerChannels.open(Optional.ofNullable(other))) {

@@ -2,6 +2,7 @@ package io.moldau.peer;
 
 import io.moldau.env.TestCertificateAuthority;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /// Creates test certificates with `openssl`, as an operator would.
 public final class PeerTestCertificates {
@@ -12,6 +13,6 @@ public final class PeerTestCertificates {
         var authority = new TestCertificateAuthority(directory);
         authority.pem("node");
         return new PeerTls(
-                directory.resolve("node.crt"), directory.resolve("node.key"), authority.trusted());
+                directory.resolve("node.crt"), directory.resolve("node.key"), Optional.empty(), authority.trusted());
     }
 }

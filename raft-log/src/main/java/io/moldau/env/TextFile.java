@@ -116,7 +116,7 @@ public final class TextFile {
         return new BufferedReader(decode(in, String.valueOf(Character.MIN_LOW_SURROGATE)));
     }
 
-    private static Reader decode(InputStream stream, String replacement) throws IOException {
+    static Reader decode(InputStream stream, String replacement) throws IOException {
         var in =
                 BOMInputStream.builder()
                         .setInputStream(stream)

@@ -3,6 +3,7 @@ package io.moldau.broker.config;
 import io.moldau.broker.config.definition.ClusterSettingParser;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.SettingTable;
+import io.moldau.broker.config.definition.TlsSettings;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.HostPort;
 import java.net.InetAddress;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.types.Password;
 
 /// The settings for this node's cluster membership, the inter-node port and the admin endpoint.
 ///
@@ -46,7 +48,7 @@ public record ClusterConfig(
     /// The PEM files for mutual TLS between nodes.
     ///
     /// @param required whether a node without TLS is rejected
-    public record Tls(Path certificate, Path key, Path trusted, boolean required) {}
+    public record Tls(Path certificate, Path key, Optional<Password> keyPassword, Path trusted, boolean required) {}
 
     static ClusterConfig of(ConfiguredNode node) {
         var config = node.settings();
@@ -193,6 +195,7 @@ public record ClusterConfig(
                 new Tls(
                         paths.get(0),
                         paths.get(1),
+                        config.findPassword(TlsSettings.KEY_PASSWORD).map(Password::new),
                         paths.get(2),
                         config.getBoolean(ClusterSettings.TLS_REQUIRED)));
     }

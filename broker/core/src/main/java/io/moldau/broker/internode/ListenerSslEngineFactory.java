@@ -1,17 +1,16 @@
 package io.moldau.broker.internode;
 
 import io.moldau.broker.config.NodeListener;
+import io.moldau.broker.security.KeyStores;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.broker.setting.Plugins;
+import io.moldau.env.CertificateReloader;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerSslEngineFactory;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -34,7 +33,7 @@ final class ListenerSslEngineFactory implements PeerSslEngineFactory, AutoClosea
     private final boolean requiresCertificate;
     private final String identification;
     private final Optional<NodePrincipals> principals;
-    private List<String> versions;
+    private final CertificateReloader reloader;
     private volatile Loaded loaded;
 
     private record Loaded(SslEngineFactory factory, X509Certificate certificate) {}
@@ -57,7 +56,7 @@ final class ListenerSslEngineFactory implements PeerSslEngineFactory, AutoClosea
                 requiresCertificate && NodePrincipals.isRestricted(listener)
                         ? Optional.of(new NodePrincipals(listener, plugins))
                         : Optional.empty();
-        this.versions = fileVersions();
+        this.reloader = new CertificateReloader(LOGGER, CertificateReloader.INTER_NODE_PORT, settings.files());
         this.loaded = plugins.call(this::load);
     }
 
@@ -69,7 +68,10 @@ final class ListenerSslEngineFactory implements PeerSslEngineFactory, AutoClosea
                                         SslEngineSettings.FACTORY, name, SslEngineFactory.class))
                         .orElseGet(DefaultSslEngineFactory::new);
         try {
-            factory.configure(settings.typed());
+            factory.configure(
+                    factory.getClass() == DefaultSslEngineFactory.class
+                            ? KeyStores.withNormalizedPem(settings.typed())
+                            : settings.typed());
             var client = factory.createClientSslEngine("localhost", 0, "");
             return new Loaded(factory, SelfHandshake.run(client, server(factory)));
         } catch (SSLException failed) {
@@ -97,37 +99,12 @@ final class ListenerSslEngineFactory implements PeerSslEngineFactory, AutoClosea
         return engine;
     }
 
-    private List<String> fileVersions() {
-        return settings.files().stream().map(ListenerSslEngineFactory::versionOf).toList();
-    }
-
-    /// Includes the size, because a file that was read while partially written can keep its
-    /// modification time.
-    private static String versionOf(Path file) {
-        try {
-            return Files.getLastModifiedTime(file) + " " + Files.size(file);
-        } catch (IOException _) {
-            return "missing";
-        }
-    }
-
-    private synchronized SslEngineFactory current() {
-        var currentVersions = fileVersions();
-        if (!currentVersions.equals(versions)) {
-            versions = currentVersions;
-            try {
-                var previous = loaded;
-                loaded = load();
-                close(previous.factory());
-                LOGGER.atInfo().log("reloaded the certificates of the port between nodes");
-            } catch (InvalidSettingException unusable) {
-                LOGGER.atWarn()
-                        .addKeyValue("reason", unusable.getMessage())
-                        .log(
-                                "failed to reload the certificates of the port between nodes;"
-                                        + " keeping the previous ones");
-            }
-        }
+    private SslEngineFactory current() {
+        reloader.reloadIfChanged(() -> {
+            var previous = loaded;
+            loaded = load();
+            close(previous.factory());
+        });
         return loaded.factory();
     }
 

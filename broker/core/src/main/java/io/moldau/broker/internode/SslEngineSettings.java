@@ -1,19 +1,14 @@
 package io.moldau.broker.internode;
 
 import io.moldau.broker.config.NodeListener;
+import io.moldau.broker.security.KeyStores;
 import io.moldau.broker.setting.InvalidSettingException;
-import io.moldau.peer.PemKeys;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.config.types.Password;
 
 /// The settings of a listener in the form that an `SslEngineFactory` receives.
 final class SslEngineSettings {
@@ -21,7 +16,6 @@ final class SslEngineSettings {
 
     private static final String KEY = "ssl.keystore.key";
     private static final String LOCATION = "ssl.keystore.location";
-    private static final String KEY_LOCATION = "ssl.keystore.key.location";
     private static final ConfigDef TYPES = new ConfigDef().withClientSslSupport();
 
     private final Map<String, String> text;
@@ -55,42 +49,14 @@ final class SslEngineSettings {
     }
 
     List<Path> files() {
-        return Stream.of(LOCATION, KEY_LOCATION, "ssl.truststore.location")
-                .filter(text::containsKey)
-                .map(name -> Path.of(text.get(name).strip()))
-                .toList();
+        return KeyStores.files(text);
     }
 
     /// Returns the settings, parsed to their types if Kafka defines them, and as strings otherwise.
-    Map<String, Object> typed() throws IOException, GeneralSecurityException {
+    Map<String, Object> typed() {
         var typed = new HashMap<String, Object>(text);
         typed.putAll(TYPES.parse(text));
         typed.put("ssl.client.auth", requiresCertificate ? "required" : "none");
-        if ("PEM".equals(typed.get("ssl.keystore.type"))) {
-            convertTraditionalKey(typed);
-        }
         return typed;
-    }
-
-    private void convertTraditionalKey(Map<String, Object> typed)
-            throws IOException, GeneralSecurityException {
-        if (text.containsKey(KEY)) {
-            typed.put(KEY, new Password(PemKeys.toPkcs8(text.get(KEY))));
-        } else if (typed.get(LOCATION) instanceof String file) {
-            var pem = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
-            var keyFile = text.get(KEY_LOCATION);
-            var key =
-                    keyFile == null
-                            ? ""
-                            : "\n"
-                                    + Files.readString(
-                                            Path.of(keyFile.strip()), StandardCharsets.ISO_8859_1);
-            var converted = PemKeys.toPkcs8(pem + key);
-            if (!converted.equals(pem)) {
-                typed.remove(LOCATION);
-                typed.put(KEY, new Password(converted));
-                typed.put("ssl.keystore.certificate.chain", new Password(converted));
-            }
-        }
     }
 }

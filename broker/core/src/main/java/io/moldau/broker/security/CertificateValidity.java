@@ -1,5 +1,6 @@
 package io.moldau.broker.security;
 
+import io.moldau.env.CertificateReloader;
 import io.moldau.env.Clock;
 import java.security.cert.X509Certificate;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /// @param daysLeft whole days until the certificate expires; negative once it has expired
 public record CertificateValidity(String port, long daysLeft) {
     /// Identifies the inter-node port by the name of its setting.
-    public static final String INTER_NODE_PORT = "cluster.listen";
+    public static final String INTER_NODE_PORT = CertificateReloader.INTER_NODE_PORT;
 
     public static CertificateValidity of(String port, X509Certificate certificate, Clock clock) {
         long remainingMs = certificate.getNotAfter().toInstant().toEpochMilli() - clock.wallMs();

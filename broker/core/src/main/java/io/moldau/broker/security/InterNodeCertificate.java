@@ -4,8 +4,7 @@ import io.moldau.env.Clock;
 import io.moldau.env.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -33,10 +32,9 @@ final class InterNodeCertificate {
     }
 
     private static Optional<X509Certificate> parse(Path file) {
-        try (var in = PemFile.open(file)) {
-            var first = CertificateFactory.getInstance("X.509").generateCertificate(in);
-            return Optional.of((X509Certificate) first);
-        } catch (IOException | CertificateException unreadable) {
+        try {
+            return Optional.of(PemFile.certificates(file).getFirst());
+        } catch (IOException | GeneralSecurityException unreadable) {
             LOGGER.atDebug().setCause(unreadable).log("failed to read cluster.tls.certificate");
             return Optional.empty();
         }

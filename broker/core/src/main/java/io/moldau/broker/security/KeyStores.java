@@ -1,5 +1,7 @@
 package io.moldau.broker.security;
 
+import io.moldau.env.KeyPairs;
+import io.moldau.env.Pem;
 import io.moldau.env.PemFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,37 +10,39 @@ import java.security.InvalidKeyException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
-import java.security.SignatureException;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.config.types.Password;
 import org.jspecify.annotations.Nullable;
 
 /// Prepares and checks the key stores that Kafka's `ssl.*` settings describe.
 public final class KeyStores {
-    static final String KEY_LOCATION = "ssl.keystore.key.location";
+    private static final String KEY_LOCATION = "ssl.keystore.key.location";
+
+    static final List<String> FILES =
+            List.of("ssl.keystore.location", KEY_LOCATION, "ssl.truststore.location");
 
     private static final String KEY = "ssl.keystore.key";
     private static final String CHAIN = "ssl.keystore.certificate.chain";
     private static final String KEY_PASSWORD = "ssl.key.password";
     private static final String TRUSTED = "ssl.truststore.certificates";
 
-    private static final Map<String, String> SIGNATURES =
-            Map.of(
-                    "RSA", "SHA256withRSA",
-                    "EC", "SHA256withECDSA",
-                    "DSA", "SHA256withDSA",
-                    "EdDSA", "EdDSA");
-
     private KeyStores() {}
+
+    /// The files of the key store and the trust store.
+    public static List<Path> files(Map<String, ?> settings) {
+        return FILES.stream()
+                .map(settings::get)
+                .filter(Objects::nonNull)
+                .map(file -> Path.of(file.toString().strip()))
+                .toList();
+    }
 
     /// The settings with PEM files read and all PEM text in the form that Kafka's
     /// `DefaultSslEngineFactory` accepts. Settings that contradict each other are left for it to
@@ -56,12 +60,8 @@ public final class KeyStores {
             normalizeCertificates(result, CHAIN);
             if (result.get(KEY) instanceof Password text) {
                 var password =
-                        result.get(KEY_PASSWORD) instanceof Password set ? set.value() : null;
-                var key = Pem.privateKey(text.value(), password);
-                result.put(KEY, new Password(key));
-                if (!key.contains(Pem.ENCRYPTED_KEY)) {
-                    result.remove(KEY_PASSWORD);
-                }
+                        result.remove(KEY_PASSWORD) instanceof Password set ? set.value() : null;
+                result.put(KEY, new Password(Pem.privateKey(text.value(), password)));
             }
         }
         if ("PEM".equals(settings.get("ssl.truststore.type"))) {
@@ -75,8 +75,8 @@ public final class KeyStores {
             throws IOException {
         var names = List.of(inline);
         if (settings.get(location) instanceof String file
-                && names.stream().noneMatch(settings::containsKey)) {
-            var text = new Password(PemFile.text(Path.of(file)));
+                && names.stream().map(settings::get).allMatch(Objects::isNull)) {
+            var text = new Password(PemFile.text(Path.of(file.strip())));
             names.forEach(name -> settings.put(name, text));
             settings.remove(location);
         }
@@ -102,7 +102,7 @@ public final class KeyStores {
             if (store.isKeyEntry(alias)
                     && store.getCertificate(alias) instanceof X509Certificate certificate) {
                 var key = privateKey(store, alias, chars);
-                if (key != null && !matches(key, certificate.getPublicKey())) {
+                if (key != null && !KeyPairs.matches(key, certificate.getPublicKey())) {
                     throw new InvalidKeyException(
                             "the private key does not match the certificate of %s; use the key that the certificate was issued for, and put that certificate first in its chain"
                                     .formatted(certificate.getSubjectX500Principal()));
@@ -120,27 +120,6 @@ public final class KeyStores {
             return store.getKey(alias, password) instanceof PrivateKey key ? key : null;
         } catch (UnrecoverableKeyException | KeyStoreException locked) {
             return null;
-        }
-    }
-
-    /// Signs and verifies, which also works for keys that cannot leave their device.
-    private static boolean matches(PrivateKey key, PublicKey publicKey)
-            throws GeneralSecurityException {
-        if (key instanceof RSAKey own && publicKey instanceof RSAKey certified) {
-            return own.getModulus().equals(certified.getModulus());
-        }
-        var algorithm = SIGNATURES.getOrDefault(key.getAlgorithm(), key.getAlgorithm());
-        var signer = Signature.getInstance(algorithm);
-        signer.initSign(key);
-        signer.update(publicKey.getEncoded());
-        var signature = signer.sign();
-        try {
-            var verifier = Signature.getInstance(algorithm);
-            verifier.initVerify(publicKey);
-            verifier.update(publicKey.getEncoded());
-            return verifier.verify(signature);
-        } catch (InvalidKeyException | SignatureException otherKindOfKey) {
-            return false;
         }
     }
 }

@@ -3,12 +3,10 @@ package io.moldau.broker.security;
 import static io.moldau.broker.security.ListenerContext.ENGINE_FACTORY;
 
 import io.moldau.broker.setting.InvalidSettingException;
+import io.moldau.env.CertificateReloader;
 import io.moldau.env.Clock;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
 import java.security.KeyStoreException;
 import java.security.cert.X509Certificate;
@@ -35,9 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class ListenerTls implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerTls.class);
 
-    private static final List<String> FILES =
-            List.of("ssl.keystore.location", KeyStores.KEY_LOCATION, "ssl.truststore.location");
-
     /// @param certificates those of the private keys; empty if a plug-in does not expose them
     /// @param trusted empty if a plug-in may decide which clients are trusted
     private record Loaded(
@@ -50,8 +45,7 @@ public final class ListenerTls implements AutoCloseable {
     private final Clock clock;
     private final CertificateExpiryWarning expiryWarning =
             new CertificateExpiryWarning("replace the listener's key store file");
-    private Map<Path, FileTime> lastFileTimes;
-    private boolean invalid;
+    private final CertificateReloader reloader;
     private boolean closed;
     private volatile Loaded loaded;
 
@@ -67,7 +61,7 @@ public final class ListenerTls implements AutoCloseable {
                     "Listener %s uses TLS but has no certificate: set ssl.keystore.location."
                             .formatted(listener.name()));
         }
-        lastFileTimes = fileTimes();
+        reloader = new CertificateReloader(LOGGER, listener.name(), KeyStores.files(listener.settings()));
         loaded = load();
     }
 
@@ -82,7 +76,7 @@ public final class ListenerTls implements AutoCloseable {
     }
 
     private Loaded load() {
-        var files = FILES.stream().filter(listener.settings()::containsKey).map(this::describe);
+        var files = KeyStores.FILES.stream().filter(listener.settings()::containsKey).map(this::describe);
         var sources = String.join(" and ", files.toList());
         return executor.configure(
                 "Listener %s cannot enable TLS%s"
@@ -194,7 +188,7 @@ public final class ListenerTls implements AutoCloseable {
     /// Reloads the files if they have changed, and warns if a certificate is about to expire. Must
     /// not run on a network thread.
     void refresh() {
-        reloadIfChanged();
+        reloader.reloadIfChanged(() -> release(replaceWith(loadReplacement())));
         validity().ifPresent(expiryWarning::check);
     }
 
@@ -204,32 +198,6 @@ public final class ListenerTls implements AutoCloseable {
         return loaded.certificates().stream()
                 .map(certificate -> CertificateValidity.of(listener.name(), certificate, clock))
                 .min(Comparator.comparingLong(CertificateValidity::daysLeft));
-    }
-
-    private void reloadIfChanged() {
-        var currentFileTimes = fileTimes();
-        boolean changed = !currentFileTimes.equals(lastFileTimes);
-        if (!changed && !invalid) {
-            return;
-        }
-        lastFileTimes = currentFileTimes;
-        try {
-            release(replaceWith(loadReplacement()));
-            invalid = false;
-            LOGGER.atInfo()
-                    .addKeyValue("listener", listener.name())
-                    .addKeyValue("files", currentFileTimes.keySet())
-                    .log("reloaded certificates");
-        } catch (InvalidSettingException failure) {
-            // A partly written file may have the same modification time once it is complete.
-            invalid = true;
-            if (changed) {
-                LOGGER.atError()
-                        .addKeyValue("listener", listener.name())
-                        .addKeyValue("reason", failure.getMessage())
-                        .log("failed to reload certificates; keeping the previous ones");
-            }
-        }
     }
 
     private Loaded loadReplacement() {
@@ -252,22 +220,6 @@ public final class ListenerTls implements AutoCloseable {
         var previous = loaded;
         loaded = next;
         return previous;
-    }
-
-    /// A missing file has no entry: it may be in the middle of a replacement.
-    private Map<Path, FileTime> fileTimes() {
-        Map<Path, FileTime> times = new HashMap<>();
-        for (var name : FILES) {
-            if (listener.settings().get(name) instanceof String file) {
-                try {
-                    var path = Path.of(file);
-                    times.put(path, Files.getLastModifiedTime(path));
-                } catch (IOException missing) {
-                    LOGGER.atDebug().setCause(missing).log("certificate file is missing");
-                }
-            }
-        }
-        return times;
     }
 
     @Override

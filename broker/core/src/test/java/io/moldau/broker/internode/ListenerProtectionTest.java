@@ -2,6 +2,7 @@ package io.moldau.broker.internode;
 
 import static io.moldau.broker.internode.NodeSettings.internal;
 import static io.moldau.broker.internode.NodeSettings.plain;
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -87,6 +88,8 @@ public class ListenerProtectionTest {
                 issue server ca one "${here}extendedKeyUsage=serverAuth\\n"
                 cat two.key one.crt > mismatched.pem
                 cat one.old one.crt > traditional.pem
+                openssl ec -aes256 -in one.key -out sec1.locked -passout pass:secret
+                openssl pkcs8 -topk8 -in one.key -out pkcs8.locked -passout pass:secret
                 openssl pkcs12 -export -in one.crt -inkey one.key -out one.p12 -passout pass:changeit
                 """;
         var process =
@@ -342,6 +345,37 @@ public class ListenerProtectionTest {
                         NodeSettings.plan(data, explicit("one.crt", "two.old"), "cluster.join"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("is not the key of");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sec1.locked", "pkcs8.locked"})
+    void anEncryptedKeyIsReadWithItsPassword(String key) {
+        var ofListener =
+                certificate("one").replace("one.pem", "one.crt")
+                        + "ssl.keystore.key.location="
+                        + keys.resolve(key);
+        var port = serve(node(MUTUAL, certificate("two")));
+
+        for (var settings : List.of(MUTUAL + "\n" + ofListener, explicit("one.crt", key))) {
+            assertAccepted(node(settings, "ssl.key.password=secret"), port);
+            assertThatThrownBy(() -> node(settings)).hasMessageContaining("set ssl.key.password");
+        }
+    }
+
+    @Test
+    void aWrongPasswordIsNamed() {
+        assertThatThrownBy(() -> node(explicit("one.crt", "pkcs8.locked"), "ssl.key.password=no"))
+                .hasMessageContaining("ssl.key.password does not decrypt the private key");
+    }
+
+    @Test
+    void oneFileWithAByteOrderMarkMayHaveTheKeyAndTheCertificate() throws Exception {
+        var text = Files.readString(keys.resolve("traditional.pem")).replace("\n", "\r\n");
+        var file = Files.writeString(data.resolve("wide.pem"), text, UTF_16).toString();
+        var port = serve(node(MUTUAL, certificate("two")));
+
+        assertAccepted(node(MUTUAL, certificate("one"), "ssl.keystore.location=" + file), port);
+        assertAccepted(node(explicit(file, file)), port);
     }
 
     @Test

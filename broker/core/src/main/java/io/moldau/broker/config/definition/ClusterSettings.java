@@ -247,9 +247,9 @@ public final class ClusterSettings {
                                     + " cluster.tls.trusted."),
                     optionalString(
                             "cluster.tls.key",
-                            "The PEM file with the unencrypted private key for"
-                                    + " cluster.tls.certificate, in PKCS#8 or OpenSSL's traditional"
-                                    + " format."),
+                            "The PEM file with the private key for cluster.tls.certificate, in"
+                                    + " PKCS#8 or OpenSSL's traditional format. If it is encrypted,"
+                                    + " ssl.key.password is its password."),
                     optionalString(
                             "cluster.tls.trusted",
                             "The PEM file with the trusted certificates for connections between"

@@ -14,6 +14,10 @@ import org.apache.kafka.common.config.ConfigDef.ValidString;
 /// Defines the settings for TLS listeners. The prefix `listener.name.NAME.` overrides a setting for
 /// one listener.
 public final class TlsSettings {
+    public static final Setting KEY_PASSWORD =
+            password("ssl.key.password", "The password of the private key, if the key has its own.")
+                    .perBroker();
+
     public static final List<Setting> ALL =
             List.of(
                     optionalString(
@@ -35,10 +39,7 @@ public final class TlsSettings {
                                     "ssl.keystore.password",
                                     "The password of the key store; not used with PEM.")
                             .perBroker(),
-                    password(
-                                    "ssl.key.password",
-                                    "The password of the private key, if the key has its own.")
-                            .perBroker(),
+                    KEY_PASSWORD,
                     password(
                                     "ssl.keystore.key",
                                     "The private key as PEM text in PKCS#8, PKCS#1 or SEC1 format,"

@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLContext;
@@ -21,13 +19,8 @@ final class PrivateCa {
     private PrivateCa() {}
 
     static SSLContext sslContext(NamedValue file) {
-        try (var in = PemFile.open(Path.of(file.text()))) {
-            var certificates =
-                    new ArrayList<Certificate>(
-                            CertificateFactory.getInstance("X.509").generateCertificates(in));
-            if (certificates.isEmpty()) {
-                throw new GeneralSecurityException("the file has no certificate");
-            }
+        try {
+            var certificates = new ArrayList<>(PemFile.certificates(Path.of(file.text())));
             for (var manager : trustManagers(null)) {
                 if (manager instanceof X509TrustManager x509) {
                     certificates.addAll(List.of(x509.getAcceptedIssuers()));
