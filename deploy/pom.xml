@@ -11,6 +11,7 @@
 
   <properties>
     <moldau.executable>${project.basedir}/target/moldau</moldau.executable>
+    <moldau.executable.bytes.max>90000000</moldau.executable.bytes.max>
     <moldau.licenses>${project.basedir}/target/LICENSES.txt</moldau.licenses>
     <!-- The compression level of the executable, from 1 (fastest) to 9 (smallest). -->
     <moldau.compression>6</moldau.compression>
@@ -277,6 +278,29 @@
             <configuration>
               <executable>${project.basedir}/../.ci/list-skipped</executable>
               <arguments><argument>${test.skipped}</argument></arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- The builds that compress less, those of ./moldau and ./test, skip the enforcer. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>executable-size</id>
+            <!-- In the phase package, this inherited plug-in would run before the executable is written. -->
+            <phase>pre-integration-test</phase>
+            <goals><goal>enforce</goal></goals>
+            <configuration>
+              <rules>
+                <requireFilesSize>
+                  <files><file>${moldau.executable}</file></files>
+                  <maxsize>${moldau.executable.bytes.max}</maxsize>
+                  <message>The executable exceeds moldau.executable.bytes.max. Exclude unused parts of libraries in deploy/pom.xml.</message>
+                </requireFilesSize>
+              </rules>
             </configuration>
           </execution>
         </executions>

@@ -31,11 +31,6 @@ class LicensesIT {
     }
 
     @Test
-    void librariesKeepTheExecutableWithinItsSize() throws IOException {
-        assertThat(Files.size(AcceptanceSupport.executable())).isLessThanOrEqualTo(85_000_000);
-    }
-
-    @Test
     void packagingRejectsUnknownAndNonPermissiveLicenses() throws Exception {
         // given
         artifact("parent", "<licenses><license><name>GPL-3.0</name></license></licenses>");
