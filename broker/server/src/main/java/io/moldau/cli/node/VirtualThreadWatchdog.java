@@ -18,6 +18,13 @@ final class VirtualThreadWatchdog implements Runnable {
     /// The default of `jdk.virtualThreadScheduler.maxPoolSize`.
     private static final int CARRIERS_MAX = 256;
 
+    /// The empty threads that one stall may queue, which take about 25 MB. More would not help: the
+    /// scheduler cannot add a carrier if it has [#CARRIERS_MAX] or the system has no thread left.
+    private static final int EMPTY_THREADS_MAX = 1 << 16;
+
+    /// A thread is a task that does nothing. A lambda would have to be linked first.
+    private final Runnable emptyTask = new Thread();
+
     private VirtualThreadWatchdog() {}
 
     /// Returns the watchdog's thread, which ends when it is interrupted.
@@ -45,29 +52,35 @@ final class VirtualThreadWatchdog implements Runnable {
         }
     }
 
-    private static void addCarriersUntilProbeRuns(VirtualThreadSchedulerMXBean scheduler)
+    private void addCarriersUntilProbeRuns(VirtualThreadSchedulerMXBean scheduler)
             throws InterruptedException {
-        var probe = startEmptyThread();
+        var probe = Thread.startVirtualThread(emptyTask);
+        int started = 0;
         while (!probe.join(Duration.ofMillis(INTERVAL_MS))) {
-            int carriers = scheduler.getParallelism();
-            scheduler.setParallelism(Math.max(carriers, Math.min(2 * carriers, CARRIERS_MAX)));
-            activateCarrier(scheduler, probe);
+            // The pool exceeds the parallelism while carriers wait for DNS. The scheduler starts
+            // another one only if the parallelism exceeds the pool.
+            int parallelism = scheduler.getParallelism();
+            int carriers = Math.max(parallelism, scheduler.getPoolSize());
+            scheduler.setParallelism(Math.max(parallelism, Math.min(2 * carriers, CARRIERS_MAX)));
+            started += activateCarrier(scheduler, probe, EMPTY_THREADS_MAX - started);
         }
     }
 
     /// A higher parallelism starts no carrier. The scheduler does so only when a submitted thread
     /// finds its queue nearly empty or full, so this fills the queue.
-    private static void activateCarrier(VirtualThreadSchedulerMXBean scheduler, Thread probe) {
+    ///
+    /// @return the number of threads that it has started
+    private int activateCarrier(
+            VirtualThreadSchedulerMXBean scheduler, Thread probe, int threadsMax) {
         int mounted = scheduler.getMountedVirtualThreadCount();
-        while (mounted < scheduler.getParallelism()
+        int started = 0;
+        while (started < threadsMax
+                && mounted < scheduler.getParallelism()
                 && scheduler.getMountedVirtualThreadCount() == mounted
                 && probe.isAlive()) {
-            startEmptyThread();
+            Thread.startVirtualThread(emptyTask);
+            started++;
         }
-    }
-
-    /// A thread is a task that does nothing. A lambda would have to be linked first.
-    private static Thread startEmptyThread() {
-        return Thread.startVirtualThread(new Thread());
+        return started;
     }
 }
