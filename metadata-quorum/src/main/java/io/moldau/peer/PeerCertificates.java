@@ -46,7 +46,10 @@ final class PeerCertificates implements PeerSslEngineFactory {
                 new CertificateReloader(
                         LOGGER,
                         CertificateReloader.INTER_NODE_PORT,
-                        List.of(files.certificateChain(), files.privateKey(), files.trustedCertificates()));
+                        List.of(
+                                files.certificateChain(),
+                                files.privateKey(),
+                                files.trustedCertificates()));
         try {
             context = load();
         } catch (IOException | GeneralSecurityException failed) {

@@ -13,4 +13,8 @@ import org.apache.kafka.common.config.types.Password;
 /// @param privateKey PEM, in a form that [io.moldau.env.Pem] reads
 /// @param keyPassword ignored if the key is not encrypted
 /// @param trustedCertificates PEM, the CAs that sign the nodes' certificates
-public record PeerTls(Path certificateChain, Path privateKey, Optional<Password> keyPassword, Path trustedCertificates) {}
+public record PeerTls(
+        Path certificateChain,
+        Path privateKey,
+        Optional<Password> keyPassword,
+        Path trustedCertificates) {}

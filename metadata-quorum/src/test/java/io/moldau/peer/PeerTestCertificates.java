@@ -13,6 +13,9 @@ public final class PeerTestCertificates {
         var authority = new TestCertificateAuthority(directory);
         authority.pem("node");
         return new PeerTls(
-                directory.resolve("node.crt"), directory.resolve("node.key"), Optional.empty(), authority.trusted());
+                directory.resolve("node.crt"),
+                directory.resolve("node.key"),
+                Optional.empty(),
+                authority.trusted());
     }
 }

@@ -48,7 +48,12 @@ public record ClusterConfig(
     /// The PEM files for mutual TLS between nodes.
     ///
     /// @param required whether a node without TLS is rejected
-    public record Tls(Path certificate, Path key, Optional<Password> keyPassword, Path trusted, boolean required) {}
+    public record Tls(
+            Path certificate,
+            Path key,
+            Optional<Password> keyPassword,
+            Path trusted,
+            boolean required) {}
 
     static ClusterConfig of(ConfiguredNode node) {
         var config = node.settings();

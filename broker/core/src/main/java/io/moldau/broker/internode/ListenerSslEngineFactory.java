@@ -56,7 +56,9 @@ final class ListenerSslEngineFactory implements PeerSslEngineFactory, AutoClosea
                 requiresCertificate && NodePrincipals.isRestricted(listener)
                         ? Optional.of(new NodePrincipals(listener, plugins))
                         : Optional.empty();
-        this.reloader = new CertificateReloader(LOGGER, CertificateReloader.INTER_NODE_PORT, settings.files());
+        this.reloader =
+                new CertificateReloader(
+                        LOGGER, CertificateReloader.INTER_NODE_PORT, settings.files());
         this.loaded = plugins.call(this::load);
     }
 

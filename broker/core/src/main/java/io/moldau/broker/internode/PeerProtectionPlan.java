@@ -163,7 +163,12 @@ public final class PeerProtectionPlan {
         try {
             return PeerProtection.of(
                     cluster.tls()
-                            .map(tls -> new PeerTls(tls.certificate(), tls.key(), tls.keyPassword(), tls.trusted())),
+                            .map(tls ->
+                                    new PeerTls(
+                                            tls.certificate(),
+                                            tls.key(),
+                                            tls.keyPassword(),
+                                            tls.trusted())),
                     cluster.secret()
                             .map(secret ->
                                     new PeerSecret(

@@ -61,7 +61,9 @@ public final class ListenerTls implements AutoCloseable {
                     "Listener %s uses TLS but has no certificate: set ssl.keystore.location."
                             .formatted(listener.name()));
         }
-        reloader = new CertificateReloader(LOGGER, listener.name(), KeyStores.files(listener.settings()));
+        reloader =
+                new CertificateReloader(
+                        LOGGER, listener.name(), KeyStores.files(listener.settings()));
         loaded = load();
     }
 
@@ -76,7 +78,10 @@ public final class ListenerTls implements AutoCloseable {
     }
 
     private Loaded load() {
-        var files = KeyStores.FILES.stream().filter(listener.settings()::containsKey).map(this::describe);
+        var files =
+                KeyStores.FILES.stream()
+                        .filter(listener.settings()::containsKey)
+                        .map(this::describe);
         var sources = String.join(" and ", files.toList());
         return executor.configure(
                 "Listener %s cannot enable TLS%s"

@@ -166,7 +166,8 @@ class ClusterConfigTest {
                         Optional.of(
                                 new ClusterConfig.Tls(
                                         Path.of("a.pem"),
-                                        Path.of("k.pem"), Optional.empty(),
+                                        Path.of("k.pem"),
+                                        Optional.empty(),
                                         Path.of("ca.pem"),
                                         true)));
     }

@@ -76,7 +76,9 @@ class VirtualThreadWatchdogTest {
                                 "-Djdk.virtualThreadScheduler.parallelism=2",
                                 "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED",
                                 "-cp",
-                                directory + File.pathSeparator + System.getProperty("java.class.path"),
+                                directory
+                                        + File.pathSeparator
+                                        + System.getProperty("java.class.path"),
                                 PendingLookups.class.getName(),
                                 String.valueOf(lookups),
                                 String.valueOf(canAddCarrier))
