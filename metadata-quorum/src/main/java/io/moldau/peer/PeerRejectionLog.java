@@ -1,8 +1,9 @@
 package io.moldau.peer;
 
 import io.grpc.Status;
+import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -52,7 +53,7 @@ public final class PeerRejectionLog {
         }
     }
 
-    private final RateLimitedLogger rejections = new RateLimitedLogger(LOGGER, Level.WARN);
+    private final RepetitionLimiter rejections = new RepetitionLimiter(Clock.system());
     private final PeerProtection protection;
 
     PeerRejectionLog(PeerProtection protection) {
@@ -65,15 +66,15 @@ public final class PeerRejectionLog {
         }
     }
 
-    private LoggingEventBuilder event(String kind) {
-        var event = rejections.event(kind);
+    private LoggingEventBuilder event(String message, Object subject) {
+        var event = rejections.event(LOGGER, Level.WARN, message, subject);
         var hint = protection.hint();
         return hint.isEmpty() ? event : event.addKeyValue("hint", hint);
     }
 
     /// Logs that a connection from `from` was rejected in the shared-secret handshake.
     void logInbound(Kind kind, SocketAddress from) {
-        event(kind.name()).addKeyValue("address", from).log(kind.serverMessage());
+        event(kind.serverMessage(), kind).addKeyValue("address", from).log();
         report(
                 from,
                 kind == Kind.NO_SECRET
@@ -83,25 +84,25 @@ public final class PeerRejectionLog {
 
     /// Logs that the shared-secret handshake with the node at `to` failed.
     void logOutbound(Kind kind, HostPort to) {
-        event(kind + " " + to).addKeyValue("address", to).log(kind.clientMessage());
+        event(kind.clientMessage(), to).addKeyValue("address", to).log();
     }
 
     /// Logs that a connection from `from` was rejected in the TLS handshake or its authorization.
     void logInbound(Throwable cause, SocketAddress from) {
         var reason = reason(cause);
-        event(reason)
+        event("rejected a connection: the client did not authenticate as a node", reason)
                 .addKeyValue("address", from)
                 .addKeyValue("reason", reason)
-                .log("rejected a connection: the client did not authenticate as a node");
+                .log();
         report(from, PeerRejectionListener.Reason.TLS_HANDSHAKE_FAILED);
     }
 
     /// Logs that the TLS handshake with the node at `to` failed.
     void logOutbound(Throwable cause, HostPort to) {
-        event("TLS " + to)
+        event("the TLS handshake with another node failed", to)
                 .addKeyValue("address", to)
                 .addKeyValue("reason", reason(cause))
-                .log("the TLS handshake with another node failed");
+                .log();
     }
 
     static String reason(Throwable cause) {

@@ -1,11 +1,8 @@
 package io.moldau.env;
 
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.event.Level;
 
 /// Runs tasks on shared threads. If a task throws, the failure is logged and the thread continues
 /// with the next task. The same failure is logged at most once a minute.
@@ -13,9 +10,6 @@ import org.slf4j.event.Level;
 /// This includes errors such as a native library that fails to load or a stack overflow. Neither
 /// justifies leaving many of a node's partitions without a thread.
 public final class Tasks {
-    /// By logger name. A periodic task that fails usually fails every time.
-    private static final Map<String, RateLimitedLogger> FAILURES = new ConcurrentHashMap<>();
-
     private Tasks() {}
 
     /// @param failureMessage the message to log if the task throws
@@ -26,11 +20,7 @@ public final class Tasks {
             task.run();
             return true;
         } catch (RuntimeException | Error e) {
-            FAILURES.computeIfAbsent(
-                            logger.getName(), _ -> new RateLimitedLogger(logger, Level.ERROR))
-                    .event(failureMessage + ": " + e)
-                    .setCause(e)
-                    .log(failureMessage);
+            RepetitionLimiter.atError(logger, failureMessage, e.toString()).setCause(e).log();
             return false;
         }
     }

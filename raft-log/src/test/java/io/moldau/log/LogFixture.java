@@ -128,7 +128,7 @@ public final class LogFixture implements AutoCloseable {
             wallOffsetMs += ms;
         }
 
-        void advance(long ms) {
+        public void advance(long ms) {
             nowMs += ms;
         }
 

@@ -1,7 +1,7 @@
 package io.moldau.quorum.session;
 
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
@@ -31,7 +31,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Registers this node and keeps a session with the current quorum leader for as long as the node
 /// runs, like Kafka's `BrokerLifecycleManager`.
@@ -44,7 +43,6 @@ import org.slf4j.event.Level;
 /// All state is confined to one thread; the public methods may be called from any thread.
 public final class NodeSession implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeSession.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.INFO);
     private static final long HEARTBEAT_INTERVAL_MS = 250;
     private static final long RETRY_MS_MIN = 50;
 
@@ -352,11 +350,11 @@ public final class NodeSession implements AutoCloseable {
                     scheduleRegister();
             case Outcome.Rejected(_, var message) -> onRejected.accept(message);
             case null, default -> {
-                FAILURES.event(String.valueOf(failure))
+                RepetitionLimiter.atInfo(LOGGER, "node registration failed; retrying", String.valueOf(failure))
                         .addKeyValue(
                                 "reason",
                                 failure == null ? outcome : FailureCauses.describe(failure))
-                        .log("node registration failed; retrying");
+                        .log();
                 scheduleRegister();
             }
         }

@@ -1,7 +1,7 @@
 package io.moldau.quorum.session;
 
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeMemory;
@@ -51,7 +51,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Runs the cluster's controller while this node is the quorum leader: passes events to
 /// [ControllerCore] and performs its effects. It is inactive on other nodes.
@@ -59,7 +58,6 @@ import org.slf4j.event.Level;
 /// All state is confined to one thread, which is started on first use.
 public final class QuorumController implements SessionHost, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(QuorumController.class);
-    private static final RateLimitedLogger WARNINGS = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final long PROBE_TIMEOUT_MS = 500;
     private static final int TICKS_PER_SESSION_TIMEOUT = 10;
     private static final long TICK_MS_MAX = 200;
@@ -396,9 +394,8 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 }
             }
             case ControllerEffect.TransferLeadership() -> {
-                WARNINGS.event("slow controller")
-                        .log(
-                                "this node is too slow to be the controller; transferring the quorum's leadership");
+                RepetitionLimiter.atWarn(LOGGER, "this node is too slow to be the controller; transferring the quorum's leadership", "slow controller")
+                        .log();
                 var _ = quorum.transferLeadership();
             }
             case Promote(var member) ->

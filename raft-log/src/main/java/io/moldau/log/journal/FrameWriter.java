@@ -4,7 +4,7 @@ import static io.moldau.log.journal.JournalFormat.ENTRY_HEADER_BYTES;
 import static io.moldau.log.journal.JournalFormat.FRAME_HEADER_BYTES;
 
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,14 +13,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Copies entries from the page cache into frames, and syncs the frames. An entry that cannot be
 /// written is marked as failed. One thread at a time may use it.
 @NullMarked
 final class FrameWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(FrameWriter.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private final JournalFiles files;
     private final Clock clock;
@@ -110,9 +108,9 @@ final class FrameWriter {
             listener.onSynced(clock.monotonicNanos() - startNanos, bytes);
         } catch (UncheckedIOException e) {
             framed.forEach(JournalEntry::fail);
-            FAILURES.event(e.getMessage())
+            RepetitionLimiter.atWarn(LOGGER, "failed to write the journal; the logs sync in place", e.getMessage())
                     .setCause(e)
-                    .log("failed to write the journal; the logs sync in place");
+                    .log();
         } finally {
             framed.clear();
         }

@@ -2,7 +2,7 @@ package io.moldau.log.journal;
 
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -13,7 +13,6 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Supplies a journal with files. A file is *free*, then *current*, and then *sealed* until the
 /// segments of its entries have been synced in place. Files are created and retired in the
@@ -22,7 +21,6 @@ import org.slf4j.event.Level;
 @NullMarked
 final class JournalFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(JournalFiles.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final long RETRY_MS = 1_000;
     private static final int GROWTH_FACTOR = 4;
@@ -268,7 +266,7 @@ final class JournalFiles {
     }
 
     private void logFailure(UncheckedIOException cause, String message) {
-        FAILURES.event(message + root).addKeyValue("directory", root).setCause(cause).log(message);
+        RepetitionLimiter.atWarn(LOGGER, message, root).addKeyValue("directory", root).setCause(cause).log();
     }
 
     /// Closes the files, and returns them with the oldest frames first.

@@ -1,6 +1,6 @@
 package io.moldau.broker.http;
 
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -30,14 +30,12 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Accepts HTTP connections on one port. It has an event loop of its own, so that it responds while
 /// the node's other threads are busy. Without connections, that loop sleeps.
 @NullMarked
 public final class HttpServer implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpServer.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final int BACKLOG = 128;
     private static final long ACCEPT_RETRY_MS = 1_000;
     private static final long CLOSE_TIMEOUT_MS = 5_000;
@@ -156,10 +154,10 @@ public final class HttpServer implements AutoCloseable {
             @Nullable SSLEngine engine,
             @Nullable Throwable failure) {
         if (engine == null) {
-            FAILURES.event()
+            RepetitionLimiter.atWarn(LOGGER, "closing the connection: the SSL engine factory returned no engine")
                     .addKeyValue("client", channel.remoteAddress())
                     .setCause(failure)
-                    .log("closing the connection: the SSL engine factory returned no engine");
+                    .log();
             var _ = channel.close();
         } else if (channel.isOpen()) {
             TlsSteps.addTo(channel, engine, options.handlers(), connection::advance);
@@ -212,9 +210,9 @@ public final class HttpServer implements AutoCloseable {
     private static final class AcceptFailures extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            FAILURES.event("accept")
+            RepetitionLimiter.atWarn(LOGGER, "failed to accept an HTTP connection", "accept")
                     .addKeyValue("reason", cause.getMessage())
-                    .log("failed to accept an HTTP connection");
+                    .log();
             var config = context.channel().config().setAutoRead(false);
             var _ =
                     context.executor()

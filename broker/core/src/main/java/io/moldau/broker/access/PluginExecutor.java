@@ -1,17 +1,16 @@
 package io.moldau.broker.access;
 
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.TimeLimitedExecutor;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Calls an authorizer or policy plug-in through its own [TimeLimitedExecutor], and logs failures.
 public final class PluginExecutor implements AutoCloseable {
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(PluginExecutor.class), Level.ERROR);
+    private static final Logger LOGGER = LoggerFactory.getLogger(PluginExecutor.class);
 
     /// One CreateTopics request can contain 10,000 topics.
     private static final int QUEUED_MAX = 20_000;
@@ -56,11 +55,11 @@ public final class PluginExecutor implements AutoCloseable {
     }
 
     private void logFailure(Throwable cause) {
-        FAILURES.event(setting + cause.getClass().getName())
+        RepetitionLimiter.atError(LOGGER, "plug-in call failed", setting + cause.getClass().getName())
                 .addKeyValue("setting", setting)
                 .addKeyValue("timeoutMs", timeoutMs)
                 .setCause(cause)
-                .log("plug-in call failed");
+                .log();
     }
 
     /// Interrupts the calls in progress. Queued calls fail at their time limit.

@@ -2,7 +2,7 @@ package io.moldau.broker.api;
 
 import io.moldau.broker.access.PluginExecutor;
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
@@ -26,8 +26,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.server.policy.AlterConfigPolicy;
 import org.apache.kafka.server.policy.CreateTopicPolicy;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// The plug-ins of `create.topic.policy.class.name` and `alter.config.policy.class.name`.
 ///
@@ -37,8 +37,7 @@ import org.slf4j.event.Level;
 public final class AdminPolicies {
     public static final AdminPolicies NONE = new AdminPolicies(null, null);
 
-    private static final RateLimitedLogger REJECTIONS =
-            new RateLimitedLogger(LoggerFactory.getLogger(AdminPolicies.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(AdminPolicies.class);
 
     /// A configured policy and the executor that calls it.
     public record Policy<P>(P plugin, PluginExecutor executor) {}
@@ -160,11 +159,10 @@ public final class AdminPolicies {
     private static ItemResult rejected(String name, ApiException rejection) {
         var error = Errors.forException(rejection);
         var message = Objects.requireNonNullElse(rejection.getMessage(), error.message());
-        REJECTIONS
-                .event(name)
+        RepetitionLimiter.atWarn(LOGGER, "policy rejected a change", name)
                 .addKeyValue("name", name)
                 .addKeyValue("reason", message)
-                .log("policy rejected a change");
+                .log();
         return new ItemResult(error, message);
     }
 

@@ -1,7 +1,7 @@
 package io.moldau.broker.coordinator;
 
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -22,7 +22,6 @@ import org.slf4j.event.Level;
 /// Must be called on the coordinator shard's serial executor.
 public final class CommandWriter<S extends CoordinatorEntry> {
     private static final Logger LOGGER = LoggerFactory.getLogger(CommandWriter.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// The delay before a command with an unknown outcome is retried.
     private static final long RETRY_BACKOFF_MS = 500;
@@ -105,10 +104,10 @@ public final class CommandWriter<S extends CoordinatorEntry> {
     }
 
     private static Outcome unknownOutcome(CoordinatorEntry entry, Throwable failure) {
-        FAILURES.event(failure.toString())
+        RepetitionLimiter.atWarn(LOGGER, "coordinator command failed", failure.toString())
                 .addKeyValue("id", entry.id())
                 .addKeyValue("reason", failure.toString())
-                .log("coordinator command failed");
+                .log();
         return new Outcome.Rejected(
                 Errors.COORDINATOR_NOT_AVAILABLE, "The command could not be replicated.");
     }

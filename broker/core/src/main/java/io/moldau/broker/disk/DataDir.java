@@ -6,7 +6,7 @@ import io.moldau.env.Disk;
 import io.moldau.env.DiskErrorType;
 import io.moldau.env.ExponentialBackoff;
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,15 +20,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Tracks the health and free space of one data directory.
 ///
 /// Any thread may read the state and report disk errors. A single thread calls [#check].
 public final class DataDir implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(DataDir.class);
-    private static final RateLimitedLogger SPACE_FAILURES =
-            new RateLimitedLogger(LOGGER, Level.WARN);
     private static final String PROBE = ".probe";
     private static final String TOUCHED = "meta.properties";
     private static final String TOUCHED_METADATA = "quorum/quorum.properties";
@@ -347,11 +344,10 @@ public final class DataDir implements AutoCloseable {
             }
             return true;
         } catch (UncheckedIOException e) {
-            SPACE_FAILURES
-                    .event(root.toString())
+            RepetitionLimiter.atWarn(LOGGER, "failed to read free disk space", root)
                     .addKeyValue("directory", root)
                     .setCause(e)
-                    .log("failed to read free disk space");
+                    .log();
             return false;
         }
     }

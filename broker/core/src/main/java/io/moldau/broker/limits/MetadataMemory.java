@@ -257,9 +257,9 @@ public final class MetadataMemory {
     private Outcome.Rejected reject(Bound bound, long addedBytes) {
         var setting = LimitSettings.MAX_METADATA_BYTES_PER_NODE.name();
         var node = bound.node();
-        ResourceLimit.logRejection(setting, node.metadataLimitBytes())
+        ResourceLimit.logRejection("rejected request: the memory for metadata is full", setting, node.metadataLimitBytes())
                 .addKeyValue("nodeId", node.nodeId())
-                .log("rejected request: the memory for metadata is full");
+                .log();
         return new Outcome.Rejected(
                 Errors.POLICY_VIOLATION,
                 ("Node %s has no memory for %s more bytes of metadata: the cluster's state uses %s bytes and the"

@@ -54,10 +54,10 @@ public final class ProducerAdmission implements ProducerMemory.Admission {
 
     private static String reject(NodeMemory memory, TopicPartition partition, int knownProducers) {
         var setting = LimitSettings.MAX_PRODUCER_STATE_BYTES_PER_NODE.name();
-        ResourceLimit.logRejection(setting, memory.producerLimitBytes())
+        ResourceLimit.logRejection("rejected a new producer id: the memory for producer state is full", setting, memory.producerLimitBytes())
                 .addKeyValue("nodeId", memory.nodeId())
                 .addKeyValue("partition", partition)
-                .log("rejected a new producer id: the memory for producer state is full");
+                .log();
         return ("node %s has no memory for a new producer id: producer state uses %s of %s bytes (%s),"
                         + " and %s has %s producer ids. Reuse producers, lower producer.id.expiration.ms,"
                         + " or give the node a larger heap")

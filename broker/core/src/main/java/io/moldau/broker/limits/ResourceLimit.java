@@ -3,11 +3,11 @@ package io.moldau.broker.limits;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.LimitSettings;
 import io.moldau.broker.config.definition.Setting;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.Outcome;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /// A setting that limits the number or total size of one kind of resource.
@@ -29,8 +29,7 @@ enum ResourceLimit {
     REQUEST_RESOURCES(LimitSettings.MAX_REQUEST_RESOURCES),
     REQUEST_FIELD_BYTES(LimitSettings.MAX_REQUEST_FIELD_BYTES);
 
-    private static final RateLimitedLogger REJECTIONS =
-            new RateLimitedLogger(LoggerFactory.getLogger(ResourceLimit.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(ResourceLimit.class);
 
     @SuppressWarnings("ImmutableEnumChecker") // A setting and its validator never change.
     private final Setting setting;
@@ -53,16 +52,15 @@ enum ResourceLimit {
         return reject(valueIn(config));
     }
 
-    static LoggingEventBuilder logRejection(String setting, long limit) {
-        return REJECTIONS
-                .event(setting)
+    static LoggingEventBuilder logRejection(String message, String setting, long limit) {
+        return RepetitionLimiter.atWarn(LOGGER, message, setting)
                 .addKeyValue("setting", setting)
                 .addKeyValue("limit", limit);
     }
 
     /// @param value the limit in effect
     Outcome.Rejected reject(long value) {
-        logRejection(setting.name(), value).log("rejected request: limit reached");
+        logRejection("rejected request: limit reached", setting.name(), value).log();
         return new Outcome.Rejected(
                 Errors.POLICY_VIOLATION,
                 "The request would exceed the limit %s=%s.".formatted(setting.name(), value));

@@ -33,7 +33,7 @@ final class LogOutput {
     private volatile EventFormat format;
     private volatile Consumer<byte[]> destination = LogOutput::writeLine;
     private volatile @Nullable Consumer<String> errorListener;
-    private volatile @Nullable RepetitionLimiter limiter;
+    private volatile @Nullable RepetitionFilter filter;
 
     LogOutput(Logging.Format format) {
         this.format = formatter(format);
@@ -56,8 +56,8 @@ final class LogOutput {
     }
 
     void limitRepetitions() {
-        limiter =
-                new RepetitionLimiter(
+        filter =
+                new RepetitionFilter(
                         Clock.system(),
                         LogOutput::runInAMinute,
                         summary -> destination.accept(encode(summary)));
@@ -73,7 +73,7 @@ final class LogOutput {
         if (listener != null && event.level() == Level.ERROR) {
             listener.accept(UrlSecrets.hide(event.message()));
         }
-        var repetitions = limiter;
+        var repetitions = filter;
         if (!maySuppress || repetitions == null || repetitions.admit(event)) {
             destination.accept(encode(event));
         }

@@ -44,7 +44,7 @@ public final class Logging {
         OUTPUT.startWriter();
     }
 
-    /// Limits the rate of repeated events; see [RepetitionLimiter]. For a process that runs nodes.
+    /// Limits the rate of repeated events; see [RepetitionFilter]. For a process that runs nodes.
     public static void limitRepetitions() {
         OUTPUT.limitRepetitions();
     }

@@ -51,7 +51,7 @@ final class SuppressedEvents {
         }
     }
 
-    /// Returns the count that an event of a `RateLimitedLogger` carries.
+    /// Returns the count that an event of `RepetitionLimiter.event` carries.
     private static long suppressedBefore(LogEvent event) {
         for (var pair : event.keyValues()) {
             if ("suppressed".equals(pair.key) && pair.value instanceof Long count) {

@@ -1,7 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.quota.ClientQuotas;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -10,14 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Precedes a listener's Netty acceptor. It closes new connections that exceed a limit of
 /// [ConnectionQuotas] or the `connection_creation_rate` of their IP address.
 final class AcceptHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(AcceptHandler.class);
-    private static final RateLimitedLogger RATE_EXCEEDED =
-            new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final long CLOSE_DELAY_MS_MAX = 1_000;
     private static final int DELAYED_CLOSES_MAX = 1_000;
@@ -76,10 +73,9 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     /// Closes the connection after a delay, without a response. A client that is rejected
     /// immediately would reconnect immediately.
     private void closeAfterDelay(ChannelHandlerContext ctx, Channel client, long throttleMs) {
-        RATE_EXCEEDED
-                .event()
+        RepetitionLimiter.atWarn(LOGGER, "rejected a connection: its IP address exceeds connection_creation_rate")
                 .addKeyValue("client", client.remoteAddress())
-                .log("rejected a connection: its IP address exceeds connection_creation_rate");
+                .log();
         if (delayedCloses >= DELAYED_CLOSES_MAX) {
             client.unsafe().closeForcibly();
             return;

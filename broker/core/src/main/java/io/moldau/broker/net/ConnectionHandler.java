@@ -10,7 +10,7 @@ import io.moldau.broker.security.SaslAuthenticator;
 import io.moldau.broker.traffic.ClientObserver.ConnectionEvent;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -33,7 +33,6 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Handles the Netty events of one client connection. [FrameReader] splits the input into frames,
 /// [RequestPipeline] processes them in order, [ResponseWriter] writes the responses, and
@@ -47,7 +46,6 @@ import org.slf4j.event.Level;
 /// Confined to the connection's event loop.
 final class ConnectionHandler extends ChannelInboundHandlerAdapter implements FrameReader.Receiver {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionHandler.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
     /// Expected costs, by which connections share a pass of the event loop.
     private static final long REQUEST_NANOS = 5_000;
@@ -455,7 +453,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         // An I/O error means that the client disconnected. The end-of-input event follows.
         if (!(cause instanceof IOException)) {
-            FAILURES.event().setCause(cause).log("connection failed");
+            RepetitionLimiter.atError(LOGGER, "connection failed").setCause(cause).log();
             requests.discardPending();
             shutdown.abort();
         }

@@ -1,18 +1,16 @@
 package io.moldau.broker.net;
 
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Closes stalled connections whose memory others need, and counts the requests that are not
 /// answered by their deadlines. A thread that is not an event loop calls it periodically.
 final class ConnectionMonitor {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionMonitor.class);
-    private static final RateLimitedLogger OVERDUE = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// How long a connection may hold scarce memory without progress.
     private static final long STALLED_MS_MAX = 10_000;
@@ -70,12 +68,11 @@ final class ConnectionMonitor {
             var request = connection.oldestRequest();
             if (request != null && request.becomesOverdue(deadlineNanos)) {
                 count++;
-                OVERDUE.event()
+                RepetitionLimiter.atWarn(LOGGER, "a request is overdue: the node is overloaded, was paused or waits for a disk")
                         .addKeyValue("api", request.context.apiKey())
                         .addKeyValue("client", request.context.connection().clientAddress())
                         .addKeyValue("clientId", request.context.clientId())
-                        .log(
-                                "a request is overdue: the node is overloaded, was paused or waits for a disk");
+                        .log();
             }
         }
         overdueRequests = count;

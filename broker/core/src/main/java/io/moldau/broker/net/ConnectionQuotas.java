@@ -1,7 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.broker.api.Futures;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.net.InetAddress;
@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Counts connections and enforces their limits as Kafka does. At the limit of a listener or of the
 /// broker, accepting stops and new connections wait in the listen backlog. Connections beyond the
@@ -27,7 +26,6 @@ import org.slf4j.event.Level;
 /// Thread-safe: listeners may run on different event loops.
 final class ConnectionQuotas {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionQuotas.class);
-    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// Completes when the connection is closed and all of its requests have completed.
     static final AttributeKey<CompletableFuture<Void>> CONNECTION_FINISHED =
@@ -173,12 +171,10 @@ final class ConnectionQuotas {
                         updateAccepting(); // Another thread may just have seen the old value.
                     });
             if (mustPauseAccepting() && !throttled) {
-                REJECTIONS
-                        .event()
+                RepetitionLimiter.atWarn(LOGGER, "stopped accepting connections until some close: reached"
+                                        + " max.connections or the file descriptor limit")
                         .addKeyValue("connections", total.get())
-                        .log(
-                                "stopped accepting connections until some close: reached"
-                                        + " max.connections or the file descriptor limit");
+                        .log();
             }
         }
     }
@@ -197,11 +193,10 @@ final class ConnectionQuotas {
             return true;
         }
         byAddress.computeIfPresent(address, (_, n) -> n > 1 ? n - 1 : null);
-        REJECTIONS
-                .event()
+        RepetitionLimiter.atWarn(LOGGER, "rejected a connection: too many connections from its IP address")
                 .addKeyValue("address", address.getHostAddress())
                 .addKeyValue("max", max)
-                .log("rejected a connection: too many connections from its IP address");
+                .log();
         return false;
     }
 

@@ -1,6 +1,6 @@
 package io.moldau.broker.net;
 
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Closes one connection in stages: the input ends ([#endInput()]), the output ends
 /// ([#endOutput()]), the channel closes, and finally all received requests have completed.
@@ -19,8 +18,6 @@ import org.slf4j.event.Level;
 @SuppressWarnings("FutureReturnValueIgnored") // Write failures go to exceptionCaught.
 final class ConnectionShutdown {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionShutdown.class);
-    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
-    private static final RateLimitedLogger REVOCATIONS = new RateLimitedLogger(LOGGER, Level.INFO);
 
     private static final long STOP_CHECK_INTERVAL_MS = 50;
     private static final int STOP_CHECKS_MAX = 40;
@@ -118,12 +115,11 @@ final class ConnectionShutdown {
     /// Rejects a frame that is malformed, not allowed or too large to buffer. It and all later
     /// input are discarded.
     void reject(String reason) {
-        REJECTIONS
-                .event()
+        RepetitionLimiter.atWarn(LOGGER, "closing the connection: rejected a request")
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .addKeyValue("listener", connection.listener())
                 .addKeyValue("reason", reason)
-                .log("closing the connection: rejected a request");
+                .log();
         gate.end();
         frames.close();
         onAllRead();
@@ -133,13 +129,11 @@ final class ConnectionShutdown {
     ///
     /// @param sendsResponse whether the request in flight still gets its response
     void revoke(boolean sendsResponse) {
-        REVOCATIONS
-                .event()
+        RepetitionLimiter.atInfo(LOGGER, "closing the connection: its credential was removed or changed, or has expired")
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .addKeyValue("listener", connection.listener())
                 .addKeyValue("principal", connection.principal())
-                .log(
-                        "closing the connection: its credential was removed or changed, or has expired");
+                .log();
         gate.end();
         if (sendsResponse) {
             frames.close();
@@ -174,26 +168,22 @@ final class ConnectionShutdown {
         if (frames.hasPartialFrame()
                 && gate.isOpenFor(idleMsMax)
                 && idleTracker.idleMs() >= idleMsMax) {
-            REJECTIONS
-                    .event()
+            RepetitionLimiter.atWarn(LOGGER, "closing the connection: its incomplete request holds memory that other"
+                                    + " connections are waiting for")
                     .addKeyValue("client", ctx.channel().remoteAddress())
                     .addKeyValue("idleMs", idleTracker.idleMs())
-                    .log(
-                            "closing the connection: its incomplete request holds memory that other"
-                                    + " connections are waiting for");
+                    .log();
             ctx.close();
         }
     }
 
     /// Closes the connection because it has held `bytes` of scarce memory without progress.
     void closeForMemory(long bytes) {
-        REJECTIONS
-                .event()
+        RepetitionLimiter.atWarn(LOGGER, "closing the connection: it has received nothing for a long time, and its"
+                                + " responses hold memory that other connections need")
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .addKeyValue("heldBytes", bytes)
-                .log(
-                        "closing the connection: it has received nothing for a long time, and its"
-                                + " responses hold memory that other connections need");
+                .log();
         // Bypass TLS, which would wait for seconds to send close_notify.
         var first = ctx.pipeline().firstContext();
         if (first != null) {

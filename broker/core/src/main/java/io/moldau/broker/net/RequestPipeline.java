@@ -3,7 +3,7 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.traffic.RequestTimes;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayDeque;
@@ -14,7 +14,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Processes the requests of one connection, from frame to response. A request starts when the
 /// earlier ones allow it, and its response is written after theirs.
@@ -22,7 +21,6 @@ import org.slf4j.event.Level;
 /// Confined to the connection's event loop.
 final class RequestPipeline {
     private static final Logger LOGGER = LoggerFactory.getLogger(RequestPipeline.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
     private final ChannelHandlerContext ctx;
     private final NettyClientConnection connection;
@@ -339,11 +337,11 @@ final class RequestPipeline {
     private static void fail(InFlightRequest inFlight, Throwable failure) {
         var requestFailure = RequestFailure.of(inFlight.context.apiKey(), failure);
         if (requestFailure.error() == Errors.UNKNOWN_SERVER_ERROR) {
-            FAILURES.event()
+            RepetitionLimiter.atError(LOGGER, "request failed")
                     .addKeyValue("api", inFlight.context.apiKey())
                     .addKeyValue("version", inFlight.context.apiVersion())
                     .setCause(requestFailure.cause())
-                    .log("request failed");
+                    .log();
         }
         if (inFlight.expectsResponse()) {
             respondWithError(inFlight, requestFailure.error(), requestFailure.message());
@@ -356,10 +354,10 @@ final class RequestPipeline {
         try {
             inFlight.setResponse(inFlight.handler.errorResponse(inFlight.request, error, message));
         } catch (RuntimeException | Error e) {
-            FAILURES.event()
+            RepetitionLimiter.atError(LOGGER, "failed to build an error response")
                     .addKeyValue("api", inFlight.context.apiKey())
                     .setCause(e)
-                    .log("failed to build an error response");
+                    .log();
             inFlight.setFailed();
         }
     }

@@ -1,7 +1,7 @@
 package io.moldau.broker.net;
 
 import io.moldau.env.Invariant;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -17,7 +17,6 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Passes the encoded responses of one connection to its socket.
 ///
@@ -29,7 +28,6 @@ import org.slf4j.event.Level;
 @SuppressWarnings("FutureReturnValueIgnored") // Write failures go to exceptionCaught.
 final class ResponseQueue {
     private static final Logger LOGGER = LoggerFactory.getLogger(ResponseQueue.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
     /// The payload size of a TLS 1.3 record in the JDK.
     private static final int TLS_RECORD_BYTES = 16 * 1024 - 17;
@@ -254,10 +252,10 @@ final class ResponseQueue {
 
     /// The client would take later bytes for the missing records, so the connection must close.
     private void onReadFailure(Throwable failure) {
-        FAILURES.event()
+        RepetitionLimiter.atError(LOGGER, "closing the connection: failed to write a response")
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .setCause(failure)
-                .log("closing the connection: failed to write a response");
+                .log();
         ctx.channel().close();
         onWritten(false);
     }

@@ -3,19 +3,17 @@ package io.moldau.broker.net;
 import io.moldau.broker.api.RecordPayload;
 import io.moldau.broker.api.RepeatedTopics;
 import io.moldau.broker.api.VersionedErrors;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.buffer.ByteBufAllocator;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Encodes the responses of one connection and adds them to its [ResponseQueue]. Responses that
 /// complete together share one flush. Confined to the connection's event loop, except [#encode].
 final class ResponseWriter {
     private static final Logger LOGGER = LoggerFactory.getLogger(ResponseWriter.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
     private final ByteBufAllocator allocator;
     private final ConnectionWork work;
@@ -57,11 +55,11 @@ final class ResponseWriter {
                     ResponseEncoder.encode(allocator, context, inFlight.responseVersion, response);
         } catch (RuntimeException | Error e) {
             discard(response);
-            FAILURES.event()
+            RepetitionLimiter.atError(LOGGER, "failed to write a response")
                     .addKeyValue("api", context.apiKey())
                     .addKeyValue("version", context.apiVersion())
                     .setCause(e)
-                    .log("failed to write a response");
+                    .log();
             return null;
         }
         inFlight.observer.onResponse(

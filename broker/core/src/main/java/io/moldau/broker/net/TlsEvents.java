@@ -1,6 +1,6 @@
 package io.moldau.broker.net;
 
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -17,14 +17,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Translates TLS events for [ConnectionHandler] into a completed handshake, the end of input or a
 /// closed connection.
 @SuppressWarnings("FutureReturnValueIgnored") // The result of a close is unused.
 final class TlsEvents extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsEvents.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private final String listener;
     private final SslHandler tls;
@@ -70,11 +68,11 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
         if (ctx.channel().isOpen() && !disconnected) {
             var client = ctx.channel().remoteAddress();
             var reason = reason(cause);
-            FAILURES.event(host(client) + listener + reason)
+            RepetitionLimiter.atWarn(LOGGER, "closing the connection: TLS handshake or decryption failed", host(client) + listener + reason)
                     .addKeyValue("client", client)
                     .addKeyValue("listener", listener)
                     .addKeyValue("reason", reason)
-                    .log("closing the connection: TLS handshake or decryption failed");
+                    .log();
         }
         ctx.close();
     }

@@ -2,7 +2,7 @@ package io.moldau.broker.net;
 
 import io.moldau.broker.api.LoginFailure;
 import io.moldau.broker.security.ListenerTls;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -14,7 +14,6 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Adds TLS at the head of a new connection's pipeline, and acts as a placeholder until the SSL
 /// engine exists.
@@ -23,7 +22,6 @@ import org.slf4j.event.Level;
 /// its output. Those bytes are not decrypted and must not be handled as requests.
 final class TlsSetup extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(TlsSetup.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// The expected time of the event loop for a handshake, without its delegated tasks.
     private static final long HANDSHAKE_NANOS = 250_000;
@@ -58,11 +56,11 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
 
     private void onEngine(@Nullable SSLEngine engine, @Nullable Throwable failure) {
         if (engine == null) {
-            FAILURES.event()
+            RepetitionLimiter.atWarn(LOGGER, "closing the connection: the SSL engine factory returned no engine")
                     .addKeyValue("client", channel.remoteAddress())
                     .addKeyValue("listener", handler.listener())
                     .setCause(failure)
-                    .log("closing the connection: the SSL engine factory returned no engine");
+                    .log();
             var _ = channel.close();
         } else if (channel.isOpen()) {
             var tlsHandler = new TlsHandler(engine, handshakeExecutor, handler.work());

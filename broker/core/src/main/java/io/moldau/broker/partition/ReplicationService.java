@@ -13,7 +13,7 @@ import io.moldau.broker.shard.PeriodicScan;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -33,14 +33,12 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Runs replication between this node's partitions and the other nodes until it is closed.
 public final class ReplicationService implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicationService.class);
 
     private static final int REPLICAS_PER_TURN = 512;
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.INFO);
 
     /// Short, because a burst of moved records competes with clients for the disk and the network.
     private static final long MOVE_BURST_MS = 50;
@@ -219,9 +217,9 @@ public final class ReplicationService implements AutoCloseable {
             var _ =
                     metadata.submit(command)
                             .exceptionally(failure -> {
-                                FAILURES.event(failure.toString())
+                                RepetitionLimiter.atInfo(LOGGER, "request to leave the ISR failed; will retry", failure.toString())
                                         .addKeyValue("reason", FailureCauses.describe(failure))
-                                        .log("request to leave the ISR failed; will retry");
+                                        .log();
                                 return null;
                             });
         }

@@ -3,7 +3,7 @@ package io.moldau.broker.partition;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.ChecksummedText;
 import io.moldau.env.Disk;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,7 +11,6 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// The small files in which a node keeps what the elections after its next crash need to know. They
 /// are next to the metadata log, so that they are copied, restored and lost with it.
@@ -23,7 +22,6 @@ import org.slf4j.event.Level;
 @NullMarked
 public record RestartFiles(Disk disk, Path directory, Executor writer) {
     private static final Logger LOGGER = LoggerFactory.getLogger(RestartFiles.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// Returns no lines if the file is missing or corrupt.
     ///
@@ -48,10 +46,10 @@ public record RestartFiles(Disk disk, Path directory, Executor writer) {
             }
             return true;
         } catch (UncheckedIOException e) {
-            FAILURES.event(name)
+            RepetitionLimiter.atWarn(LOGGER, "failed to write a file for the elections after a crash", name)
                     .addKeyValue("file", file)
                     .addKeyValue("reason", e.getMessage())
-                    .log("failed to write a file for the elections after a crash");
+                    .log();
             return false;
         }
     }

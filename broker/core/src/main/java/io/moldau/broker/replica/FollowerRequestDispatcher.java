@@ -4,7 +4,7 @@ import io.moldau.broker.replication.stream.FollowerCursor;
 import io.moldau.broker.replication.stream.FrameBuilder;
 import io.moldau.broker.replication.stream.LeaderPartition;
 import io.moldau.broker.shard.Shard;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,6 @@ import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Dispatches followers' requests to the replica's current role.
 ///
@@ -22,7 +21,6 @@ import org.slf4j.event.Level;
 /// then held until the metadata arrives, so that the follower need not retry.
 final class FollowerRequestDispatcher implements LeaderPartition {
     private static final Logger LOGGER = LoggerFactory.getLogger(FollowerRequestDispatcher.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.ERROR);
 
     private final ReplicaContext context;
     private final ReplicaLogHandle logHandle;
@@ -142,10 +140,10 @@ final class FollowerRequestDispatcher implements LeaderPartition {
             follower.reject(Errors.KAFKA_STORAGE_ERROR, leader.leaderEpoch());
             logHandle.handleQueryFailure(e);
         } catch (RuntimeException | Error e) {
-            FAILURES.event(e.getClass().getName())
+            RepetitionLimiter.atError(LOGGER, "failed to send records to a follower", e.getClass().getName())
                     .addKeyValue("partition", context)
                     .setCause(e)
-                    .log("failed to send records to a follower");
+                    .log();
             follower.reject(Errors.UNKNOWN_SERVER_ERROR, leader.leaderEpoch());
         }
     }

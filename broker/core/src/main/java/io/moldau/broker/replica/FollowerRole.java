@@ -7,7 +7,7 @@ import io.moldau.broker.replication.FollowerReplica;
 import io.moldau.broker.replication.stream.FollowerPartition;
 import io.moldau.broker.replication.stream.LeaderStream;
 import io.moldau.broker.shard.Shard;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.log.LogTiering;
@@ -22,18 +22,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// The role of a replica whose leader is another node. Feeds events to [FollowerReplica] and
 /// performs its effects.
 final class FollowerRole implements ReplicaRole, FollowerPartition {
     private static final Logger LOGGER = LoggerFactory.getLogger(FollowerRole.class);
-    private static final RateLimitedLogger APPEND_FAILURES =
-            new RateLimitedLogger(LOGGER, Level.WARN);
-    private static final RateLimitedLogger APPEND_FAILURES_ERRORS =
-            new RateLimitedLogger(LOGGER, Level.ERROR);
-    private static final RateLimitedLogger INVALID_RECORDS =
-            new RateLimitedLogger(LOGGER, Level.WARN);
     private static final int NO_HANDLE = -1;
     private static final long APPEND_RETRY_BACKOFF_MS = 1_000;
 
@@ -234,11 +227,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
 
     @Override
     public void onUpdateFailed(LeaderStream from, int updateHandle, RuntimeException cause) {
-        APPEND_FAILURES_ERRORS
-                .event(context.toString())
+        RepetitionLimiter.atError(LOGGER, "failed to append records from the leader", context.toString())
                 .addKeyValue("partition", context)
                 .setCause(cause)
-                .log("failed to append records from the leader");
+                .log();
         if (!ended && updateHandle == handle && from.equals(stream)) {
             reopenSoon();
         }
@@ -523,13 +515,12 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     /// copy is corrupt.
     private void onInvalidRecords(AppendResult.Rejected rejected, long endBefore) {
         long end = logHandle.log().logEndOffset();
-        INVALID_RECORDS
-                .event(context.toString())
+        RepetitionLimiter.atWarn(LOGGER, "rejected invalid records from the leader", context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("leader", leaderId)
                 .addKeyValue("offset", end)
                 .addKeyValue("reason", rejected.message())
-                .log("rejected invalid records from the leader");
+                .log();
         onPartialAppend(endBefore);
         if (stream != null && handle != NO_HANDLE) {
             stream.reportInvalidRecords(shard(), handle, end);
@@ -544,11 +535,10 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             owner.onDiskFull();
             return;
         }
-        APPEND_FAILURES
-                .event(context.toString())
+        RepetitionLimiter.atWarn(LOGGER, "failed to append records from the leader", context.toString())
                 .addKeyValue("partition", context)
                 .setCause(cause)
-                .log("failed to append records from the leader");
+                .log();
         closeHandle();
         if (stream != null) {
             run(new FollowerEvent.Fenced(stream.session(), leaderEpoch()));

@@ -7,7 +7,7 @@ import io.moldau.broker.replication.LeaderReplica;
 import io.moldau.broker.replication.stream.FollowerCursor;
 import io.moldau.broker.replication.stream.FrameBuilder;
 import io.moldau.broker.replication.stream.ReadRecords;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.SalvageReader;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
@@ -28,9 +28,6 @@ import org.slf4j.event.Level;
 /// [LeaderReplica] and performs its effects.
 final class LeaderRole implements ReplicaRole {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderRole.class);
-    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
-    private static final RateLimitedLogger CORRUPTION_WAITS =
-            new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final long VERIFY_INTERVAL_MS = 1_000;
     private static final int VERIFY_BYTES = 256 * 1024;
@@ -202,12 +199,11 @@ final class LeaderRole implements ReplicaRole {
             logHandle.onCorruption(corruption, false);
             return;
         }
-        REJECTIONS
-                .event(context.toString())
+        RepetitionLimiter.atWarn(LOGGER, "follower rejected records that are intact on the leader", context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("offset", offset)
-                .log("follower rejected records that are intact on the leader");
+                .log();
     }
 
     boolean hasOpenProposal() {
@@ -530,13 +526,11 @@ final class LeaderRole implements ReplicaRole {
         if (!isReplicaMissing && follower.nextOffset() >= stateMachine.highWatermark()) {
             return true;
         }
-        CORRUPTION_WAITS
-                .event(context.toString())
+        RepetitionLimiter.atWarn(LOGGER, "follower waits at corrupt records that no available replica has intact; start the other replicas, or accept the loss with unclean.leader.election.enable=true on the topic", context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("offset", follower.nextOffset())
-                .log(
-                        "follower waits at corrupt records that no available replica has intact; start the other replicas, or accept the loss with unclean.leader.election.enable=true on the topic");
+                .log();
         return false;
     }
 

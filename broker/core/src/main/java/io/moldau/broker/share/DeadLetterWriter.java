@@ -6,15 +6,15 @@ import io.moldau.broker.share.core.ShareError;
 import io.moldau.broker.share.core.SharePartition;
 import io.moldau.env.ExponentialBackoff;
 import io.moldau.env.MemoryQueue;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.share.SharePartitionKey;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Writes the archiving records of one share partition to the group's dead-letter topic, one batch
 /// at a time. Confined to the partition's shard thread.
@@ -23,10 +23,7 @@ import org.slf4j.event.Level;
 /// committed. A new leader repeats the write, so a dead letter can be duplicated but not lost.
 /// While writes fail, the records stay unfinished.
 final class DeadLetterWriter {
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(DeadLetterWriter.class), Level.WARN);
-    private static final RateLimitedLogger OMISSIONS =
-            new RateLimitedLogger(LoggerFactory.getLogger(DeadLetterWriter.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(DeadLetterWriter.class);
 
     private static final int RECORDS_MAX = 1_000;
     private static final int READ_BYTES = 1024 * 1024;
@@ -202,14 +199,12 @@ final class DeadLetterWriter {
             return null;
         }
         if (isTooLarge(scan)) {
-            OMISSIONS
-                    .event(key.groupId())
+            RepetitionLimiter.atWarn(LOGGER, "dead letters have no copy of their records: the batch exceeds 1/32 of the heap", key.groupId())
                     .addKeyValue("group", key.groupId())
                     .addKeyValue("partition", partition)
                     .addKeyValue("offset", first)
                     .addKeyValue("bytes", scan.sizeBytes())
-                    .log(
-                            "dead letters have no copy of their records: the batch exceeds 1/32 of the heap");
+                    .log();
             return new DeadLetterBatch.Source(
                     ByteBuffer.allocate(0), scan.batches().endOffset(), true);
         }
@@ -248,11 +243,11 @@ final class DeadLetterWriter {
         lastError = reason;
         long backoffMs = backoff.nextDelayMs();
         if (backoffMs == MAX_BACKOFF_MS) {
-            FAILURES.event(key.groupId())
+            RepetitionLimiter.atWarn(LOGGER, "failed to write dead letters; retrying", key.groupId())
                     .addKeyValue("group", key.groupId())
                     .addKeyValue("partition", partition)
                     .addKeyValue("reason", reason)
-                    .log("failed to write dead letters; retrying");
+                    .log();
         }
         var _ =
                 partition

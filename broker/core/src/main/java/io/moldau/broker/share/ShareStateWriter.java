@@ -1,7 +1,7 @@
 package io.moldau.broker.share;
 
 import io.moldau.broker.shard.Shard;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.MetadataCommand.SaveSharePartitions;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -11,15 +11,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Saves the changed share partitions of one shard in the metadata quorum. One command is in flight
 /// at a time and the next one has all changes made meanwhile, so the number of commands does not
 /// grow with the number of requests. Confined to the shard thread.
 final class ShareStateWriter {
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(ShareStateWriter.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(ShareStateWriter.class);
 
     /// Keeps a command below about 1 MB.
     private static final int COMMAND_BYTES = 512 * 1024;
@@ -81,9 +80,9 @@ final class ShareStateWriter {
                 drivers.get(i).onSaveCompleted(outcomes.get(i));
             }
         } else {
-            FAILURES.event("save")
+            RepetitionLimiter.atWarn(LOGGER, "failed to save share partitions; retrying", "save")
                     .addKeyValue("reason", String.valueOf(failure == null ? outcome : failure))
-                    .log("failed to save share partitions; retrying");
+                    .log();
             var _ = shard.schedule(RETRY_BACKOFF_MS, this::write);
             drivers.forEach(driver -> driver.onSaveCompleted(null));
         }

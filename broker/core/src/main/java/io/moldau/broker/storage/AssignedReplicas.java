@@ -3,7 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.env.AtomicFile;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.DurableFiles;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +27,6 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// The replicas that this node's metadata has assigned to it and whose directories it has not
 /// deleted yet. A replica that is listed here and absent from later metadata was deleted or moved.
@@ -44,7 +43,6 @@ import org.slf4j.event.Level;
 /// ```
 public final class AssignedReplicas implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(AssignedReplicas.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final String FILE = "assigned-replicas";
     private static final long CLOSE_TIMEOUT_MS = 5_000;
 
@@ -215,10 +213,10 @@ public final class AssignedReplicas implements AutoCloseable {
         } catch (IOException e) {
             mayAppend = false;
             hasRemovals = true; // The next change, or closing, writes the whole list.
-            FAILURES.event(file.toString())
+            RepetitionLimiter.atWarn(LOGGER, "failed to write the list of assigned replicas", file)
                     .addKeyValue("file", file)
                     .setCause(e)
-                    .log("failed to write the list of assigned replicas");
+                    .log();
         }
     }
 

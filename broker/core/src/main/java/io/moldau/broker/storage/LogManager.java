@@ -10,7 +10,7 @@ import io.moldau.broker.shard.Shard;
 import io.moldau.broker.traffic.DurationHistogram;
 import io.moldau.broker.traffic.DurationStats;
 import io.moldau.env.DiskErrorType;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.log.LogConfig;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.directory.FutureLog;
@@ -41,7 +41,6 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Manages this node's data directories and the assignment of partitions to them.
 ///
@@ -51,7 +50,6 @@ import org.slf4j.event.Level;
 /// is used only if there is no other. The failure of a directory affects only its own partitions.
 public final class LogManager implements LogProvider, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogManager.class);
-    private static final RateLimitedLogger FILE_LIMIT = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private static final int PREFERRED_DIRECTORIES_MAX = 10_000;
     private static final long STALLED_MS = 1_000;
@@ -452,10 +450,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
             case FULL -> managed.dir.onFull();
             case FAILED -> managed.dir.requestProbe();
             case TOO_MANY_FILES ->
-                    FILE_LIMIT
-                            .event("too many open files")
+                    RepetitionLimiter.atWarn(LOGGER, "too many open files", "too many open files")
                             .setCause(error)
-                            .log("too many open files");
+                            .log();
         }
         return errorType;
     }

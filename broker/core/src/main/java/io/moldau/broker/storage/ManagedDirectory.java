@@ -3,7 +3,7 @@ package io.moldau.broker.storage;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.replica.JournalBatcher;
 import io.moldau.broker.shard.Shard;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.log.directory.LogDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,12 +18,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// A data directory with the executors for its disk and the number of its partitions.
 final class ManagedDirectory {
     private static final Logger LOGGER = LoggerFactory.getLogger(ManagedDirectory.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     /// Leaves the directory's other threads available for flushes.
     private static final int CONCURRENT_OPENS_MAX = 4;
@@ -182,10 +180,10 @@ final class ManagedDirectory {
         try {
             step.accept(logsOf(directory));
         } catch (UncheckedIOException error) {
-            FAILURES.event(directory.toString())
+            RepetitionLimiter.atWarn(LOGGER, "data directory maintenance failed", directory)
                     .addKeyValue("directory", directory)
                     .setCause(error)
-                    .log("data directory maintenance failed");
+                    .log();
             switch (directory.classify(error)) {
                 case FULL -> directory.onFull();
                 case FAILED -> directory.requestProbe();

@@ -1,7 +1,7 @@
 package io.moldau.broker.kafkaimport;
 
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.ImportCommand;
 import io.moldau.metadata.ImportCommand.LoadImportChunk;
 import io.moldau.metadata.ImportCommand.OfferImport;
@@ -23,13 +23,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Performs this node's steps of an import at its first start; see [ImportImage]. Every step may be
 /// repeated, so the node may be restarted at any time.
 public final class ImportLoader {
     private static final Logger LOGGER = LoggerFactory.getLogger(ImportLoader.class);
-    private static final RateLimitedLogger RETRIES = new RateLimitedLogger(LOGGER, Level.INFO);
     private static final long POLL_INTERVAL_MS = 10;
     private static final long FIRST_REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -229,9 +227,9 @@ public final class ImportLoader {
             try {
                 return store.submit(new ImportFromKafka(command)).get();
             } catch (ExecutionException e) {
-                RETRIES.event(e.getCause().toString())
+                RepetitionLimiter.atInfo(LOGGER, "import step not committed; retrying", e.getCause().toString())
                         .addKeyValue("reason", e.getCause().getMessage())
-                        .log("import step not committed; retrying");
+                        .log();
                 pause();
             }
         }

@@ -1,6 +1,7 @@
 package io.moldau.broker.audit;
 
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.Clock;
+import io.moldau.env.RepetitionLimiter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,7 +20,7 @@ final class AuditWriter {
     private static final int BATCH_BYTES = 256 << 10;
     private static final long STALL_NANOS = Duration.ofSeconds(10).toNanos();
 
-    private final RateLimitedLogger failures = new RateLimitedLogger(LOGGER, Level.ERROR);
+    private final RepetitionLimiter drops = new RepetitionLimiter(Clock.system());
     private final AuditDestination destination;
     private final LongFunction<byte[]> droppedNotice;
     private final long queuedBytesMax;
@@ -36,7 +37,7 @@ final class AuditWriter {
     private long waitingSinceNanos;
 
     /// Not null during an outage. Each has its own, so that its first failure is always logged.
-    private volatile @Nullable RateLimitedLogger outage;
+    private volatile @Nullable RepetitionLimiter outage;
 
     /// @param tickMs the delay before a retry, and the longest idle time between calls of `onTick`
     AuditWriter(
@@ -66,9 +67,7 @@ final class AuditWriter {
         if (unreportedDrops++ == 0) {
             // The writer's thread may hang, and the node's log may be on the same disk.
             Thread.startVirtualThread(() ->
-                    failures.event("drop")
-                            .log(
-                                    "dropping audit log lines: they cannot be written in time; check the disk of audit.log.file"));
+                    drops.event(LOGGER, Level.ERROR, "dropping audit log lines: they cannot be written in time; check the disk of audit.log.file", destination).log());
         }
     }
 
@@ -146,12 +145,11 @@ final class AuditWriter {
                 batch.rewind();
             }
             if (outage == null) {
-                outage = new RateLimitedLogger(LOGGER, Level.ERROR);
+                outage = new RepetitionLimiter(Clock.system());
             }
-            outage.event("write")
+            outage.event(LOGGER, Level.ERROR, "failed to write the audit log; retrying. Check the disk and the permissions of audit.log.file", destination)
                     .addKeyValue("reason", failure)
-                    .log(
-                            "failed to write the audit log; retrying. Check the disk and the permissions of audit.log.file");
+                    .log();
             return false;
         } finally {
             onWritten(batch.position());

@@ -3,7 +3,8 @@ package io.moldau.broker.audit;
 import io.moldau.broker.api.Actor;
 import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.LoginFailure;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.Clock;
+import io.moldau.env.RepetitionLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -15,15 +16,12 @@ public final class NodeLogAuditor implements Auditor {
             LoggerFactory.getLogger("io.moldau.broker.admin.auth.Authenticator");
     private static final Logger REQUESTS =
             LoggerFactory.getLogger("io.moldau.broker.admin.resource.ApiDispatcher");
+    private static final Logger SASL_FAILURES =
+            LoggerFactory.getLogger("io.moldau.broker.api.security.SaslAuthenticateHandler");
+    private static final Logger HTTP_FAILURES =
+            LoggerFactory.getLogger("io.moldau.broker.admin.auth.CredentialVerifier");
 
-    private final RateLimitedLogger saslFailures =
-            failures("io.moldau.broker.api.security.SaslAuthenticateHandler");
-    private final RateLimitedLogger httpFailures =
-            failures("io.moldau.broker.admin.auth.CredentialVerifier");
-
-    private static RateLimitedLogger failures(String logger) {
-        return new RateLimitedLogger(LoggerFactory.getLogger(logger), Level.WARN);
-    }
+    private final RepetitionLimiter failures = new RepetitionLimiter(Clock.system());
 
     @Override
     public void onLoginFailed(Actor actor, LoginFailure failure) {
@@ -33,18 +31,16 @@ public final class NodeLogAuditor implements Auditor {
         var host = AuditFormat.host(actor);
         switch (actor.channel()) {
             case KAFKA ->
-                    saslFailures
-                            .event(host + actor.listener() + failure.reason())
+                    failures.event(SASL_FAILURES, Level.WARN, "authentication failed", host + actor.listener() + failure.reason())
                             .addKeyValue("client", actor.address())
                             .addKeyValue("listener", actor.listener())
                             .addKeyValue("reason", failure.reason())
-                            .log("authentication failed");
+                            .log();
             case HTTP ->
-                    httpFailures
-                            .event(host)
+                    failures.event(HTTP_FAILURES, Level.WARN, "admin API authentication failed", host)
                             .addKeyValue("client", actor.address())
                             .addKeyValue("reason", failure.reason())
-                            .log("admin API authentication failed");
+                            .log();
             case NODE -> {} // The port logs its rejections itself.
         }
     }

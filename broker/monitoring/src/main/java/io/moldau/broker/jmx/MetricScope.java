@@ -5,7 +5,7 @@ import io.moldau.broker.jmx.ReadOnlyMBean.Schema;
 import io.moldau.broker.metrics.SampleWindow;
 import io.moldau.broker.traffic.DurationStats;
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,8 +26,8 @@ import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.Metrics;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Metrics with a common lifetime, such as those of the node or of one partition.
 ///
@@ -37,8 +37,7 @@ import org.slf4j.event.Level;
 ///
 /// Not thread-safe, but any thread may read the metrics.
 final class MetricScope implements AutoCloseable {
-    private static final RateLimitedLogger WARNINGS =
-            new RateLimitedLogger(LoggerFactory.getLogger(MetricScope.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(MetricScope.class);
     private static final MBeanServer SERVER = ManagementFactory.getPlatformMBeanServer();
     private static final long WINDOW_S = 30;
     private static final Schema<Supplier<?>> GAUGE =
@@ -137,10 +136,10 @@ final class MetricScope implements AutoCloseable {
             SERVER.registerMBean(bean, objectName);
             onClose.add(() -> unregister(objectName));
         } catch (JMException e) {
-            WARNINGS.event()
+            RepetitionLimiter.atWarn(LOGGER, "failed to register an MBean")
                     .addKeyValue("name", name)
                     .setCause(e)
-                    .log("failed to register an MBean");
+                    .log();
         }
     }
 
@@ -148,10 +147,10 @@ final class MetricScope implements AutoCloseable {
         try {
             SERVER.unregisterMBean(name);
         } catch (JMException e) {
-            WARNINGS.event()
+            RepetitionLimiter.atWarn(LOGGER, "failed to unregister an MBean")
                     .addKeyValue("name", name)
                     .setCause(e)
-                    .log("failed to unregister an MBean");
+                    .log();
         }
     }
 
@@ -232,11 +231,11 @@ final class MetricScope implements AutoCloseable {
             }
         }
         if (items.size() > itemsMax) {
-            WARNINGS.event(kind)
+            RepetitionLimiter.atWarn(LOGGER, "omitting MBeans to save memory; a larger heap raises the limit", kind)
                     .addKeyValue("kind", kind)
                     .addKeyValue("exported", itemsMax)
                     .addKeyValue("count", items.size())
-                    .log("omitting MBeans to save memory; a larger heap raises the limit");
+                    .log();
         }
     }
 

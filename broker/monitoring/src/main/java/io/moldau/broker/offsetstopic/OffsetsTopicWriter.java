@@ -4,7 +4,7 @@ import io.moldau.broker.partition.OffsetsTopicCopy;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.MetadataStore;
 import java.util.Map;
@@ -16,13 +16,11 @@ import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Updates the partitions of `__consumer_offsets` that this node leads and that clients ask for.
 /// Its thread exists only while there are such partitions. Thread-safe.
 public final class OffsetsTopicWriter implements OffsetsTopicCopy, AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(OffsetsTopicWriter.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     static final String THREAD_NAME = "offsets-topic";
     private static final long COMMIT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -126,11 +124,10 @@ public final class OffsetsTopicWriter implements OffsetsTopicCopy, AutoCloseable
                 LOGGER.atDebug().setCause(e).log("update of __consumer_offsets was interrupted");
             } catch (RuntimeException e) {
                 active.onFailure();
-                FAILURES.event(e.getClass().getName())
+                RepetitionLimiter.atWarn(LOGGER, "cannot update __consumer_offsets; its readers get errors until a retry succeeds, and groups are not affected", e.getClass().getName())
                         .addKeyValue("partition", partition.name())
                         .addKeyValue("reason", e.toString())
-                        .log(
-                                "cannot update __consumer_offsets; its readers get errors until a retry succeeds, and groups are not affected");
+                        .log();
             }
         });
     }

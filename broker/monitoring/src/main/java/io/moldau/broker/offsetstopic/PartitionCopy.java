@@ -1,7 +1,7 @@
 package io.moldau.broker.offsetstopic;
 
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.MetadataStore;
 import java.util.HashMap;
@@ -10,7 +10,6 @@ import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Makes the last value of each key in one partition equal to the metadata. Not thread-safe.
 ///
@@ -18,7 +17,6 @@ import org.slf4j.event.Level;
 /// know neither the outcome of an append nor what happened before it started.
 final class PartitionCopy {
     private static final Logger LOGGER = LoggerFactory.getLogger(PartitionCopy.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
 
     private final LeaderLog log;
     private final MetadataStore store;
@@ -106,11 +104,10 @@ final class PartitionCopy {
                     group.writeTombstones(out);
                 }
             } catch (IllegalArgumentException e) {
-                FAILURES.event("group")
+                RepetitionLimiter.atWarn(LOGGER, "a group is incomplete in __consumer_offsets; the group itself is not affected", "group")
                         .addKeyValue("group", id)
                         .addKeyValue("reason", e.getMessage())
-                        .log(
-                                "a group is incomplete in __consumer_offsets; the group itself is not affected");
+                        .log();
             }
         });
         out.flush();

@@ -4,7 +4,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.DaemonThreads;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.Impairment;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Keeps clients from waiting for a log directory that does not respond. Runs on the disk
 /// watchdog's thread.
@@ -21,8 +20,6 @@ import org.slf4j.event.Level;
 /// then continue elsewhere. Otherwise its requests wait as long as the disk may merely be busy.
 final class StalledDiskHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(StalledDiskHandler.class);
-    private static final RateLimitedLogger BLOCKED = new RateLimitedLogger(LOGGER, Level.ERROR);
-    private static final RateLimitedLogger RESPONDS = new RateLimitedLogger(LOGGER, Level.INFO);
 
     /// The stall that blocks a directory which the controller has found impaired, if this node
     /// leads no partition. The clients of one that it leads have no other node to go to, so they
@@ -107,15 +104,14 @@ final class StalledDiskHandler {
 
     private static void log(DataDir directory, boolean isBlocked, long stalledMs) {
         if (isBlocked) {
-            BLOCKED.event()
+            RepetitionLimiter.atError(LOGGER, "data directory does not respond: its partitions are unavailable on this node; check its disk")
                     .addKeyValue("directory", directory)
                     .addKeyValue("ms", stalledMs)
-                    .log(
-                            "data directory does not respond: its partitions are unavailable on this node; check its disk");
+                    .log();
         } else {
-            RESPONDS.event()
+            RepetitionLimiter.atInfo(LOGGER, "data directory responds again")
                     .addKeyValue("directory", directory)
-                    .log("data directory responds again");
+                    .log();
         }
     }
 }

@@ -4,7 +4,7 @@ import io.moldau.broker.tiering.read.StoreCalls.Call;
 import io.moldau.env.Clock;
 import io.moldau.env.ExponentialBackoff;
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -13,14 +13,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// A kind of background work of which one attempt runs at a time, with an exponential backoff after
 /// failures. Thread-safe.
 public final class Activity {
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(Activity.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(Activity.class);
     private static final long BACKOFF_MS_MIN = 500;
     private static final long BACKOFF_MS_MAX = 15_000;
 
@@ -102,10 +101,10 @@ public final class Activity {
                         subject.toString(),
                         reason,
                         failure == null ? clock.wallMs() : failure.sinceMs());
-        FAILURES.event(name)
+        RepetitionLimiter.atWarn(LOGGER, "failed to " + name + "; retrying", name)
                 .addKeyValue("subject", subject)
                 .addKeyValue("reason", reason)
-                .log("failed to " + name + "; retrying");
+                .log();
     }
 
     /// Forgets the failures, because the work is no longer due.

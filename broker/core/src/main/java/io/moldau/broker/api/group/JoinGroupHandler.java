@@ -8,7 +8,7 @@ import io.moldau.broker.group.classic.Caller;
 import io.moldau.broker.group.classic.GroupEvent.Join;
 import io.moldau.broker.group.classic.GroupEvent.Protocol;
 import io.moldau.broker.group.classic.GroupResponse.JoinGroupResult;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,8 +18,8 @@ import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData.JoinGroupResponseMember;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// `JoinGroup`, API key 11, versions 0–9.
 ///
@@ -32,8 +32,7 @@ import org.slf4j.event.Level;
 /// - v9: a rejoining static leader may skip the assignment (KIP-814)
 public record JoinGroupHandler(GroupCoordinator groups)
         implements RequestHandler<JoinGroupRequestData, JoinGroupResponseData> {
-    private static final RateLimitedLogger REJECTIONS =
-            new RateLimitedLogger(LoggerFactory.getLogger(JoinGroupHandler.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(JoinGroupHandler.class);
 
     private static final short ID_ROUND_TRIP_VERSION = 4;
     private static final short NULL_PROTOCOL_VERSION = 7;
@@ -81,12 +80,11 @@ public record JoinGroupHandler(GroupCoordinator groups)
                         .mapToLong(protocol ->
                                 (long) protocol.name().length() + protocol.metadata().length)
                         .sum();
-        REJECTIONS
-                .event()
+        RepetitionLimiter.atWarn(LOGGER, "rejected join: member metadata is too large")
                 .addKeyValue("group", request.groupId())
                 .addKeyValue("clientId", context.clientId())
                 .addKeyValue("reason", groups.settings().sizeExceeded(bytes))
-                .log("rejected join: member metadata is too large");
+                .log();
     }
 
     private static Join event(RequestContext context, JoinGroupRequestData request, Caller caller) {

@@ -8,7 +8,7 @@ import io.moldau.broker.api.RequestFailure;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.text.NameLists;
 import io.moldau.env.Clock;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.streams.Topology.InternalTopic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,8 +22,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Creates the internal topics of a topology with a CreateTopics request on behalf of a member. The
 /// member's ACLs and mutation quota, the topic policies and the limits therefore all apply.
@@ -37,8 +37,7 @@ final class InternalTopicCreator {
     private static final int PARTITIONS_MAX = 10_000;
     private static final short DEFAULT_REPLICATION_FACTOR = -1;
     private static final int FAILURES_MAX = 1_000;
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(InternalTopicCreator.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(InternalTopicCreator.class);
 
     private final RequestHandler<CreateTopicsRequestData, CreateTopicsResponseData> createTopics;
 
@@ -158,10 +157,10 @@ final class InternalTopicCreator {
 
     private static void log(String groupId, List<String> failures) {
         if (!failures.isEmpty()) {
-            FAILURES.event(groupId)
+            RepetitionLimiter.atWarn(LOGGER, "internal topics of a streams group could not be created", groupId)
                     .addKeyValue("group", groupId)
                     .addKeyValue("reason", NameLists.abbreviate(failures))
-                    .log("internal topics of a streams group could not be created");
+                    .log();
         }
     }
 }

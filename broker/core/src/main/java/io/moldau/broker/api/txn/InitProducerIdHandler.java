@@ -3,7 +3,7 @@ package io.moldau.broker.api.txn;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.txn.TransactionCoordinator;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +12,6 @@ import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// `InitProducerId`, API key 22, versions 0–5.
 ///
@@ -29,7 +28,6 @@ import org.slf4j.event.Level;
 public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinator transactions)
         implements RequestHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
     private static final Logger LOGGER = LoggerFactory.getLogger(InitProducerIdHandler.class);
-    private static final RateLimitedLogger REJECTIONS = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final short FENCED_VERSION = 4;
     private static final int NONE = -1;
 
@@ -54,13 +52,11 @@ public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinato
                 return CompletableFuture.completedFuture(
                         rejection(Errors.COORDINATOR_LOAD_IN_PROGRESS));
             }
-            REJECTIONS
-                    .event("not finalized")
+            RepetitionLimiter.atWarn(LOGGER, "rejected transactional producer: the cluster upgrade is not finalized,"
+                                    + " see moldau cluster upgrade status", "not finalized")
                     .addKeyValue("transactionalId", request.transactionalId())
                     .addKeyValue("clientId", context.clientId())
-                    .log(
-                            "rejected transactional producer: the cluster upgrade is not finalized,"
-                                    + " see moldau cluster upgrade status");
+                    .log();
             return CompletableFuture.completedFuture(rejection(Errors.UNSUPPORTED_VERSION));
         }
         if (!transactions.isValidTimeout(request.transactionTimeoutMs())) {

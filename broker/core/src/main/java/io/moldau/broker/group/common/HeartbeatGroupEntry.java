@@ -2,13 +2,13 @@ package io.moldau.broker.group.common;
 
 import io.moldau.broker.coordinator.CommandWriter;
 import io.moldau.broker.coordinator.CoordinatorRuntime;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// A loaded consumer, share or streams group. It saves the group's changes, one command at a time,
 /// and holds responses until the changes that they report are saved.
@@ -17,8 +17,7 @@ import org.slf4j.event.Level;
 /// retriable error. It is retried for as long as this node is the coordinator, because a group
 /// whose last member has left takes no further step, and the store would keep that member.
 public abstract class HeartbeatGroupEntry extends GroupEntry {
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(HeartbeatGroupEntry.class), Level.ERROR);
+    private static final Logger LOGGER = LoggerFactory.getLogger(HeartbeatGroupEntry.class);
 
     /// A command of a save that is split ends with the member that reaches this size.
     public static final long COMMAND_BYTES = 1 << 20;
@@ -75,10 +74,10 @@ public abstract class HeartbeatGroupEntry extends GroupEntry {
                     deferredResponses.fail(notCoordinator(id()));
             case Outcome.Rejected(var error, var message) -> {
                 if (error != Errors.COORDINATOR_NOT_AVAILABLE) {
-                    FAILURES.event(id())
+                    RepetitionLimiter.atError(LOGGER, "group could not be saved", id())
                             .addKeyValue("group", id())
                             .addKeyValue("reason", message)
-                            .log("group could not be saved");
+                            .log();
                 }
                 deferredResponses.failWithUnknownOutcome();
                 scheduleRetry();
@@ -89,10 +88,10 @@ public abstract class HeartbeatGroupEntry extends GroupEntry {
     /// The changes can never be saved, so the group continues from the store. An earlier save with
     /// an unknown outcome may still be applied until the barrier.
     private void discardChanges(String reason) {
-        FAILURES.event(id())
+        RepetitionLimiter.atError(LOGGER, "discarded changes of a group that are too large to be saved", id())
                 .addKeyValue("group", id())
                 .addKeyValue("reason", reason)
-                .log("discarded changes of a group that are too large to be saved");
+                .log();
         deferredResponses.fail(new InvalidRequestException("The group cannot be saved. " + reason));
         CommandWriter.logFailure(
                 this,

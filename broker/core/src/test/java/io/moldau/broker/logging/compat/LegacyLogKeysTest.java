@@ -36,7 +36,7 @@ class LegacyLogKeysTest {
 
         for (var alias : LegacyLogKeys.ALIASES) {
             var name =
-                    alias.logger().equals(LegacyLogKeys.ANY) ? "RateLimitedLogger" : alias.logger();
+                    alias.logger().equals(LegacyLogKeys.ANY) ? "RepetitionLimiter" : alias.logger();
             assertThat(sources).containsKey(name + ".java");
             assertThat(Files.readString(sources.get(name + ".java")))
                     .as("%s", alias)

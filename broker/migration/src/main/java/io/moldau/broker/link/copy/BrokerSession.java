@@ -5,7 +5,7 @@ import io.moldau.broker.client.RemoteMetadata.Leader;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.env.HostPort;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.proto.link.Link;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,14 +18,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// A thread and a connection for the partitions that one broker of the source leads.
 ///
 /// @param <P> the state of a partition, which is discarded when its task is released
 abstract class BrokerSession<P extends BrokerSession.Assignment> {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerSession.class);
-    private static final RateLimitedLogger FAILURES = new RateLimitedLogger(LOGGER, Level.WARN);
     private static final long IDLE_WAIT_MS = 1_000;
 
     /// A task while this session has it.
@@ -122,10 +120,10 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
             assignments.forEach(each -> release(each, context.source.describe(e)));
         } catch (RuntimeException | OutOfMemoryError e) {
             if (!signal.isStopped()) {
-                FAILURES.event(context.link.name() + e.getClass())
+                RepetitionLimiter.atWarn(LOGGER, "copying failed; retrying", context.link.name() + e.getClass())
                         .addKeyValue("link", context.link.name())
                         .setCause(e)
-                        .log("copying failed; retrying");
+                        .log();
             }
             closeClient();
             assignments.forEach(each -> release(each, context.source.describe(e)));

@@ -3,7 +3,7 @@ package io.moldau.broker.app.directory;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.Disk;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -11,16 +11,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Finds the directories that hang while the node starts, before the watchdog and the admin
 /// endpoint exist.
 public final class StartupDiskCheck {
     /// Has its released name, which log queries and logger levels use.
-    private static final RateLimitedLogger WARNINGS =
-            new RateLimitedLogger(
-                    LoggerFactory.getLogger("io.moldau.broker.app.StartupDiskCheck"), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger("io.moldau.broker.app.StartupDiskCheck");
 
     /// The wait for a log directory, as a multiple of `broker.stall.timeout.ms`. It is long enough
     /// for a disk to spin up, because the directory then stays offline until the next start.
@@ -59,10 +57,9 @@ public final class StartupDiskCheck {
                 return hung;
             }
             hung.forEach(directory ->
-                    WARNINGS.event(directory.toString())
+                    RepetitionLimiter.atWarn(LOGGER, "waiting to start: a data directory does not respond; check its disk", directory)
                             .addKeyValue("directory", directory)
-                            .log(
-                                    "waiting to start: a data directory does not respond; check its disk"));
+                            .log());
         }
         return Set.of();
     }

@@ -4,7 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.objectstore.StoreException;
 import io.moldau.broker.objectstore.StoredObject;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.tier.KeyPrefixes;
 import io.moldau.proto.tiering.Chunk;
 import io.moldau.proto.tiering.RemoteSegment;
@@ -16,15 +16,14 @@ import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Finds and reads the segments of one cluster. Every byte is compared with a checksum that the
 /// metadata or an already verified index has, or, where that index is lost, the object's own
 /// trailer. Blocks. Thread-safe.
 public final class SegmentReader {
-    private static final RateLimitedLogger LOST_INDEXES =
-            new RateLimitedLogger(LoggerFactory.getLogger(SegmentReader.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(SegmentReader.class);
 
     /// A larger index is allocated only once its object has proved to be that long.
     private static final int TRUSTED_INDEX_BYTES_MAX = 1 << 20;
@@ -292,10 +291,9 @@ public final class SegmentReader {
                         .map(SegmentRange::getLast)
                         .filter(SegmentHistory::isGap)
                         .anyMatch(isNeeded)) {
-            LOST_INDEXES
-                    .event(key)
+            RepetitionLimiter.atWarn(LOGGER, "an object is missing or corrupt; listing the objects before it", key)
                     .addKeyValue("key", key)
-                    .log("an object is missing or corrupt; listing the objects before it");
+                    .log();
             index = SubstituteIndex.of(this, log, range);
             indexes.put(cacheKey, index);
         }

@@ -3,7 +3,7 @@ package io.moldau.broker.tiering.read;
 import io.moldau.broker.tiering.format.ChunkBuffers;
 import io.moldau.broker.tiering.format.SegmentReader;
 import io.moldau.env.Disk;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.log.segment.BatchFile;
 import io.moldau.log.segment.FilePool;
 import io.moldau.log.segment.SegmentNames;
@@ -11,13 +11,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Downloads chunks into the files of the cache directory. Blocks. Thread-safe.
 public final class ChunkFiles implements AutoCloseable {
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(ChunkFiles.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(ChunkFiles.class);
     private static final int OPEN_FILES_MAX = 128;
 
     private final SegmentReader reader;
@@ -81,7 +80,7 @@ public final class ChunkFiles implements AutoCloseable {
         try {
             file.delete();
         } catch (UncheckedIOException e) {
-            FAILURES.event("delete").setCause(e).log("failed to delete a cached chunk");
+            RepetitionLimiter.atWarn(LOGGER, "failed to delete a cached chunk", "delete").setCause(e).log();
         }
     }
 

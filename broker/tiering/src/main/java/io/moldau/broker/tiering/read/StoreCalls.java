@@ -4,7 +4,7 @@ import io.moldau.broker.replica.ReplicationThrottle;
 import io.moldau.broker.tiering.format.CorruptObjectException;
 import io.moldau.env.Clock;
 import io.moldau.env.FailureCauses;
-import io.moldau.env.RateLimitedLogger;
+import io.moldau.env.RepetitionLimiter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -13,13 +13,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /// Runs the blocking calls of readers, limits their rate and records their failures. Thread-safe.
 public final class StoreCalls {
-    private static final RateLimitedLogger FAILURES =
-            new RateLimitedLogger(LoggerFactory.getLogger(StoreCalls.class), Level.WARN);
+    private static final Logger LOGGER = LoggerFactory.getLogger(StoreCalls.class);
 
     /// More calls than this are rejected, so that a store that hangs does not fill the heap.
     private static final int PENDING_MAX = 20_000;
@@ -89,7 +88,7 @@ public final class StoreCalls {
                         ? failure.getMessage()
                         : FailureCauses.describe(failure);
         lastFailure = new Failure(message, clock.wallMs());
-        FAILURES.event().addKeyValue("reason", message).log("failed to read from the object store");
+        RepetitionLimiter.atWarn(LOGGER, "failed to read from the object store").addKeyValue("reason", message).log();
     }
 
     boolean isThrottled() {

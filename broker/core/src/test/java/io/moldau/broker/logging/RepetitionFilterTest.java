@@ -3,6 +3,7 @@ package io.moldau.broker.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.quota.ManualClock;
+import io.moldau.env.RepetitionLimiter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,14 +17,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.event.KeyValuePair;
 import org.slf4j.event.Level;
 
-final class RepetitionLimiterTest {
+final class RepetitionFilterTest {
     private static final String OWN = "io.moldau.broker.replica.Replica";
 
     private final ManualClock clock = new ManualClock();
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private final List<LogEvent> summaries = new ArrayList<>();
-    private final RepetitionLimiter limiter =
-            new RepetitionLimiter(clock, timers::add, summaries::add);
+    private final RepetitionFilter filter =
+            new RepetitionFilter(clock, timers::add, summaries::add);
 
     private LogEvent event(String logger, String message, KeyValuePair... pairs) {
         return new LogEvent(
@@ -31,7 +32,7 @@ final class RepetitionLimiterTest {
     }
 
     private long written(int count, IntFunction<LogEvent> events) {
-        return IntStream.range(0, count).mapToObj(events).filter(limiter::admit).count();
+        return IntStream.range(0, count).mapToObj(events).filter(filter::admit).count();
     }
 
     private List<Long> reportedCounts() {
@@ -115,7 +116,7 @@ final class RepetitionLimiterTest {
 
         written(RepetitionLimiter.KEYS_MAX / 2, i -> event(OWN, "t-" + i));
 
-        assertThat(limiter.admit(event(OWN, "failed"))).isTrue();
+        assertThat(filter.admit(event(OWN, "failed"))).isTrue();
     }
 
     @Test
