@@ -4,7 +4,6 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -134,17 +133,6 @@ public enum FaultKind {
     /// it.
     POWER_CUT(Family.DISK, 0, 1_500);
 
-    private static final Map<String, String> LEGACY_LABELS =
-            Map.of(
-                    "partition-one-way",
-                    "cut-one-way",
-                    "partition",
-                    "cut",
-                    "blackhole",
-                    "swallow",
-                    "stale-log",
-                    "old-piece");
-
     private final Family family;
     private final long durationMsMin;
     private final long durationMsMax;
@@ -257,12 +245,6 @@ public enum FaultKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// Returns the name that earlier releases used for a label. It is still accepted on the command
-    /// line, and history files and the JSON field `faults` still contain it.
-    public static String legacyLabel(String label) {
-        return LEGACY_LABELS.getOrDefault(label, label);
-    }
-
     /// Returns the kinds of a run that names none. The member faults take up to a minute each, and
     /// would leave little time for the others.
     public static Set<FaultKind> defaults() {
@@ -280,7 +262,6 @@ public enum FaultKind {
                     Arrays.stream(values())
                             .filter(kind ->
                                     kind.label().equals(label)
-                                            || legacyLabel(kind.label()).equals(label)
                                             || (familyLabel(kind).equals(label)
                                                     && kind != POWER_CUT))
                             .toList();

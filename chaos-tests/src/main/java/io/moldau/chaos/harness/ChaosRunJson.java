@@ -2,7 +2,6 @@ package io.moldau.chaos.harness;
 
 import io.moldau.broker.text.Json;
 import io.moldau.chaos.check.HistoryCheckResult.UnavailableInterval;
-import io.moldau.chaos.fault.FaultKind;
 import io.moldau.chaos.report.BackupTotals;
 import io.moldau.chaos.report.MemberTotals;
 import io.moldau.chaos.report.RunReport;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /// Formats the result of a run as one line of JSON.
@@ -32,7 +30,7 @@ final class ChaosRunJson {
         fields.put("nodes", info.nodes());
         fields.put("seconds", info.duration().toSeconds());
         fields.put("passed", report.passed());
-        fields.put("faultCounts", countBy(report.faults(), FaultSpan::kind));
+        fields.put("faultCounts", countByKind(report.faults()));
         var operations = new TreeMap<String, Object>();
         checkResult
                 .operations()
@@ -63,10 +61,6 @@ final class ChaosRunJson {
         fields.put("problems", report.problems());
         fields.put("skipped", info.skipped());
         fields.put("replay", info.replay());
-        // The names that earlier releases used.
-        fields.put(
-                "faults", countBy(report.faults(), fault -> FaultKind.legacyLabel(fault.kind())));
-        fields.put("wholeAgain", result.recoveries());
         return Json.of(fields);
     }
 
@@ -117,10 +111,9 @@ final class ChaosRunJson {
         return byKind;
     }
 
-    private static Map<String, Long> countBy(
-            List<FaultSpan> faults, Function<FaultSpan, String> label) {
+    private static Map<String, Long> countByKind(List<FaultSpan> faults) {
         return faults.stream()
-                .collect(Collectors.groupingBy(label, TreeMap::new, Collectors.counting()));
+                .collect(Collectors.groupingBy(FaultSpan::kind, TreeMap::new, Collectors.counting()));
     }
 
     private static BigDecimal seconds(long nanos) {

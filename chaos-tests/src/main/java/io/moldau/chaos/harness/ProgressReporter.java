@@ -42,14 +42,7 @@ final class ProgressReporter implements Nemesis.Listener {
     @Override
     public void onEnded(FaultSpan span) {
         spans.add(span);
-        // The history is a stored format, so it keeps the fault names of earlier releases.
-        history.accept(
-                new FaultSpan(
-                        FaultKind.legacyLabel(span.kind()),
-                        span.target(),
-                        span.startNanos(),
-                        span.endNanos(),
-                        span.details()));
+        history.accept(span);
         print(
                 String.format(
                         Locale.ROOT,

@@ -98,8 +98,7 @@ public final class SimCommand implements Callable<Integer> {
         public SimFault convert(String name) {
             return Stream.of(SimFault.values())
                     .filter(fault ->
-                            name.equalsIgnoreCase(fault.name())
-                                    || name.equalsIgnoreCase(fault.legacyName()))
+                            name.equalsIgnoreCase(fault.name()))
                     .findFirst()
                     .orElseThrow(() ->
                             new TypeConversionException(

@@ -100,7 +100,6 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
         fields.put("virtualHours", rounded(runner.virtualHours(), 2));
         fields.put("events", runner.events());
         fields.put("leaderEpochs", runner.leaderEpochs());
-        fields.put("reigns", runner.leaderEpochs()); // Legacy name.
         fields.put("acknowledged", runner.acknowledgedRecords());
         fields.put("commits", runner.acknowledgedCommits());
         fields.put("takeovers", runner.takeovers());
@@ -108,7 +107,7 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
         runner.marks().forEach((mark, count) -> marks.put(mark.name(), count));
         fields.put("rareCases", marks);
         fields.put("violations", runner.failedSeeds().size());
-        fields.put("faults", byLegacyName(runner.faultCounts()));
+        fields.put("faults", byName(runner.faultCounts()));
         failure.ifPresent(shrunk -> putFailure(shrunk, fields));
         return Json.of(fields) + "\n";
     }
@@ -145,13 +144,12 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
         fields.put("seed", result.scenario().seed());
         fields.put("events", result.events());
         fields.put("leaderEpochs", result.leaderEpochs());
-        fields.put("reigns", result.leaderEpochs()); // Legacy name.
         fields.put("acknowledged", result.acknowledgedRecords());
         fields.put("commits", result.acknowledgedCommits());
         fields.put("takeovers", result.takeovers());
         fields.put("traceHash", HexFormat.of().toHexDigits(result.traceHash()));
         fields.put("violations", result.failed() ? 1 : 0);
-        fields.put("faults", byLegacyName(result.faultCounts()));
+        fields.put("faults", byName(result.faultCounts()));
         if (result.failed()) {
             putFailure(result, fields);
         }
@@ -164,9 +162,9 @@ record SimReport(SeedRunner runner, long firstSeed, long startNanos) {
                 .collect(Collectors.joining(", "));
     }
 
-    private static Map<String, Long> byLegacyName(Map<SimFault, Long> faultCounts) {
+    private static Map<String, Long> byName(Map<SimFault, Long> faultCounts) {
         var counts = new LinkedHashMap<String, Long>();
-        faultCounts.forEach((fault, count) -> counts.put(fault.legacyName(), count));
+        faultCounts.forEach((fault, count) -> counts.put(fault.name(), count));
         return counts;
     }
 

@@ -74,7 +74,7 @@ class RebalanceReasonsIT {
                     .containsPattern(reasonPattern("stopped_polling", "bert"))
                     .contains("max.poll.interval.ms")
                     .containsPattern(reasonPattern("restarted", "carl"))
-                    .containsPattern(reasonPattern("silent", "dora"))
+                    .containsPattern(reasonPattern("timed_out", "dora"))
                     .containsPattern(reasonPattern("topics", "[^\"]*"));
 
             var coordinator = cluster.node(describeGroup(group).coordinator().id());
@@ -166,7 +166,7 @@ class RebalanceReasonsIT {
     }
 
     /// Returns a regular expression that matches one rebalance reason in the JSON output.
-    private static String reasonPattern(String kind, String client) {
-        return "\"kind\": ?\"%s\"[^}]*\"client\": ?\"%s\"".formatted(kind, client);
+    private static String reasonPattern(String type, String client) {
+        return "\"type\": ?\"%s\"[^}]*\"client\": ?\"%s\"".formatted(type, client);
     }
 }

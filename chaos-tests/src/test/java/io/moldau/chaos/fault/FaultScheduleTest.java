@@ -202,19 +202,6 @@ class FaultScheduleTest {
     }
 
     @Test
-    void acceptsTheNamesOfEarlierReleases() {
-        assertThat(FaultKind.of(List.of("cut-one-way", "cut", "swallow", "old-piece")))
-                .isEqualTo(
-                        FaultKind.of(
-                                List.of(
-                                        "partition-one-way",
-                                        "partition",
-                                        "blackhole",
-                                        "stale-log")))
-                .hasSize(4);
-    }
-
-    @Test
     void parsesKindsByNameOrByFamily() {
         assertThat(FaultKind.of(List.of("partition-one-way", "kill")))
                 .containsExactlyInAnyOrder(FaultKind.KILL, FaultKind.PARTITION_ONE_WAY);

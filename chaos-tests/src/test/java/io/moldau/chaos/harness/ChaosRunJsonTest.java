@@ -90,8 +90,7 @@ class ChaosRunJsonTest {
                                 + "\"longestStallS\":3.000,"
                                 + "\"isrRecovery\":\"never\",\"clients\":[\"Java 4.4.0 with idempotence\"],\"problems\":[\"x\"],"
                                 + "\"skipped\":[\"disk-full: no\\nreason\"],"
-                                + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\","
-                                + "\"faults\":{\"cut\":1,\"kill\":2},\"wholeAgain\":\"never\"}");
+                                + "\"replay\":\"moldau chaos run --target-name 'a \\\"good\\\" one'\"}");
     }
 
     @Test

@@ -91,7 +91,7 @@ record PlantedBug(
                             long common = log.batchStart(Math.min(fetchOffset, end));
                             return common < fetchOffset ? new EpochEnd(lastFetchedEpoch, common) : null;
                             """,
-                            List.of("isolate", "cut", "elect"),
+                            List.of("isolate", "partition", "elect"),
                             List.of("inconsistent-offsets", "lost-write"),
                             List.of()),
                     new PlantedBug(
@@ -104,7 +104,7 @@ record PlantedBug(
                                             .getAsInt();
                             return isr.contains(first) ? first : electAsOnlyIsrMember(first);
                             """,
-                            List.of("cut", "pause"),
+                            List.of("partition", "pause"),
                             List.of("lost-write", "inconsistent-offsets"),
                             List.of("replica.lag.time.max.ms=500")),
                     new PlantedBug(

@@ -47,7 +47,7 @@ class StoppedRunIT {
                 .asString()
                 .startsWith("{\"broker\":\"Moldau ")
                 .contains("\"passed\":true", "\"anomalies\":{}", "\"problems\":[]")
-                .containsPattern("\"faults\":\\{\"(client-crash|elect|pause)\":[1-9]")
+                .containsPattern("\"faultCounts\":\\{\"(client-crash|elect|pause)\":[1-9]")
                 .endsWith("}");
         assertThat(Files.readString(out.resolve("report.html"))).contains("</html>");
         assertThat(processesOn(out)).isEmpty();

@@ -26,8 +26,8 @@ final class SampleRun {
             List.of(
                     "kill",
                     "pause",
-                    "cut",
-                    "cut-one-way",
+                    "partition",
+                    "partition-one-way",
                     "delay",
                     "throttle",
                     "restart",

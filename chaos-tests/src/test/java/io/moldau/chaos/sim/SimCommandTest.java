@@ -66,12 +66,10 @@ class SimCommandTest {
     }
 
     @Test
-    void acceptsTheFaultNamesOfEarlierReleases() {
-        var current = moldauChaosSim("--seed", "4711", "--without", "truncation,PARTITION");
-        var earlier = moldauChaosSim("--seed", "4711", "--without", "DAMAGE,cut");
+    void acceptsFaultNamesInAnyCase() {
+        var run = moldauChaosSim("--seed", "4711", "--without", "truncation,PARTITION");
 
-        assertThat(current.exitCode()).isZero();
-        assertThat(earlier.out()).isEqualTo(current.out());
+        assertThat(run.exitCode()).isZero();
     }
 
     @Test

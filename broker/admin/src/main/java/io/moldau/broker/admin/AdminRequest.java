@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pathParameters the decoded values of the placeholders in the route's path
 /// @param rawQuery the query before percent-decoding; `null` if there is none
 /// @param accept the `Accept` header; `null` if there is none
-/// @param usesAlias whether the path is one of earlier releases, whose pages keep their column
-///   names
+/// @param usesAlias whether the path is an alias, whose page has other column names
 /// @param names what the client may see
 record AdminRequest(
         Map<String, String> pathParameters,

@@ -49,7 +49,8 @@ public record Route(
         return new Route(List.of(path), access, permission, false, handler);
     }
 
-    /// Returns a copy that is also served under the path that earlier releases used.
+    /// Returns a copy that is also served under the path that the commands of 0.5.0 request if the
+    /// admin API fails.
     Route withAlias(String path) {
         var all = Stream.concat(paths.stream(), Stream.of(path)).toList();
         return new Route(all, access, permission, isExpensive, handler);

@@ -378,8 +378,8 @@ class AdminServerTest {
         // then
         assertThat(PageFormats.SEGMENTS.write(3, segments).lines().skip(1))
                 .containsExactly(
-                        "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told\told\t",
-                        "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty\tempty\t");
+                        "3\t1\tleader\t0\t100\t5000\t1000\t2000\t8000\tfalse\tdeleted\t12000\told\t",
+                        "3\t1\tleader\t100\t100\t0\t\t\t\ttrue\tkept\t\tempty\t");
     }
 
     @Test

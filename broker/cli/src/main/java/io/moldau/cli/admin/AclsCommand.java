@@ -211,7 +211,6 @@ public final class AclsCommand extends CommandGroup {
             object.put("name", request.resource().name());
             object.put("allowed", result.isAllowed());
             object.put("reason", explanation.reason());
-            object.put("why", explanation.reason()); // Legacy name.
             object.put("remedy", explanation.remedy().isEmpty() ? null : explanation.remedy());
             return object;
         }

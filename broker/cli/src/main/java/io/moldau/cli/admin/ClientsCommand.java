@@ -82,7 +82,7 @@ public final class ClientsCommand extends DiagnosticsCommand {
             table.column("clientMetrics", row -> nullIfEmpty(row.clientMetrics()));
         }
         print(
-                asJson() ? table.build().withLegacyField("tells", "clientMetrics") : table.build(),
+                table.build(),
                 "No clients are connected.");
     }
 

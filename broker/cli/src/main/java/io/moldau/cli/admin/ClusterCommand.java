@@ -74,7 +74,6 @@ public final class ClusterCommand extends CommandGroup {
             if (asJson()) {
                 fields.put("certificateDaysLeft", security.daysLeft().orElse(null));
                 fields.put("nodesWithoutAuthorizer", security.unprotectedNodes());
-                fields.put("nodesWithoutAccessRules", security.unprotectedNodes()); // Legacy name.
                 printJson(fields);
             } else {
                 var table = new Table(fields.keySet().toArray(String[]::new));
@@ -114,8 +113,7 @@ public final class ClusterCommand extends CommandGroup {
         protected void run(Admin admin) throws Exception {
             var quorum = admin.describeMetadataQuorum().quorumInfo().get();
             var table =
-                    new Table("node", "role", "term", "logEndOffset", "lag", "lastCaughtUpMs")
-                            .withLegacyField("logEnd", "logEndOffset");
+                    new Table("node", "role", "term", "logEndOffset", "lag", "lastCaughtUpMs");
             for (var voter : quorum.voters()) {
                 var role = voter.replicaId() == quorum.leaderId() ? "leader" : "voter";
                 row(table, quorum, voter, role);

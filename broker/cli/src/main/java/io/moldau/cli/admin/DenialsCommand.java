@@ -40,7 +40,6 @@ final class DenialsCommand extends DiagnosticsCommand {
                         .column("name", Denial::resourceName)
                         .column("reason", Denial::reason)
                         .build();
-        table.withLegacyField("times", "count").withLegacyField("why", "reason");
         print(table, "No requests were denied since the nodes started.");
     }
 

@@ -181,19 +181,16 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         object.put("atMs", rebalance.atMs());
         object.put("epoch", rebalance.epoch());
         object.put("members", rebalance.members());
-        object.put("stoodStillMs", rebalance.pausedMs()); // Legacy name.
         object.put("movedCount", rebalance.movedCount());
         object.put("moreCauses", rebalance.moreCauses());
         object.put("pausedMs", rebalance.pausedMs());
         object.put("moved", rebalance.moved());
         var causes =
                 Table.of(rebalance.causes())
-                        .column("kind", RebalanceCause::kind) // Legacy name of `type`.
+                        .column("type", RebalanceCause::type)
                         .column("member", RebalanceCause::member)
                         .column("client", RebalanceCause::client)
-                        .column("why", RebalanceCause::reason) // Legacy name.
                         .column("advice", RebalanceCause::advice)
-                        .column("type", RebalanceCause::type)
                         .column("reason", RebalanceCause::reason);
         object.put("causes", causes.asObjects());
         return object;

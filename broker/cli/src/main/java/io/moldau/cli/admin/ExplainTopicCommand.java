@@ -136,7 +136,7 @@ final class ExplainTopicCommand extends DiagnosticsCommand implements QuorumWatc
                             .column("reason", TopicSegment::reason)
                             .column("tier", TopicSegment::tier)
                             .build();
-            print(all.withLegacyField("why", "reason"), "");
+            print(all, "");
             return;
         }
         var table =

@@ -38,16 +38,8 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
                 emptyMessage);
     }
 
-    private static Table historyTable(String... columns) {
-        return new Table(columns)
-                .withLegacyField(
-                        "place",
-                        "resetTarget",
-                        target -> GroupOffsetHistory.toLegacyTarget(target.toString()));
-    }
-
     private static Table partitions(GroupOffsetHistory history) {
-        var table = historyTable("resetTarget", "topic", "partition", "offset");
+        var table = new Table("resetTarget", "topic", "partition", "offset");
         for (var entry : history.entries().entrySet()) {
             var target = GroupOffsetHistory.resetTarget(entry.getKey());
             entry.getValue()
@@ -61,8 +53,7 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
     private static Table topics(
             GroupOffsetHistory history, Map<TopicPartition, OffsetAndMetadata> current) {
         var table =
-                historyTable("resetTarget", "topic", "partitions", "consumedSince")
-                        .withLegacyField("readSince", "consumedSince");
+                new Table("resetTarget", "topic", "partitions", "consumedSince");
         history.entries()
                 .forEach((atMs, offsets) -> {
                     var counts = new TreeMap<String, Integer>();

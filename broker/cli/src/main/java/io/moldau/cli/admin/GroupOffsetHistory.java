@@ -5,7 +5,6 @@ import static io.moldau.cli.common.OffsetLookups.BY_NAME;
 import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.endpoint.Diagnostics;
 import java.time.Instant;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,9 +18,6 @@ import org.apache.kafka.common.TopicPartition;
 record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entries) {
     /// The prefix that selects a history entry on the command line: `history@TIME`.
     private static final String TARGET_PREFIX = "history@";
-
-    /// The prefix of earlier releases, which is still accepted.
-    private static final String LEGACY_TARGET_PREFIX = "was@";
 
     static GroupOffsetHistory of(Diagnostics diagnostics, String group) throws Exception {
         var entries = new TreeMap<Long, SortedMap<TopicPartition, Long>>();
@@ -39,19 +35,11 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
         return TARGET_PREFIX + Instant.ofEpochMilli(atMs);
     }
 
-    static String toLegacyTarget(String resetTarget) {
-        return resetTarget.replace(TARGET_PREFIX, LEGACY_TARGET_PREFIX);
-    }
-
     /// Returns the timestamp in a value of `reset-offsets --to`, or empty if the value does not
     /// select a history entry.
     static OptionalLong timestampOf(String resetTarget, Consumer<String> notices) {
-        for (var prefix : List.of(TARGET_PREFIX, LEGACY_TARGET_PREFIX)) {
-            if (resetTarget.startsWith(prefix)) {
-                return OptionalLong.of(
-                        OffsetArguments.timestamp(resetTarget.substring(prefix.length()), notices));
-            }
-        }
-        return OptionalLong.empty();
+        return resetTarget.startsWith(TARGET_PREFIX)
+                ? OptionalLong.of(OffsetArguments.timestamp(resetTarget.substring(TARGET_PREFIX.length()), notices))
+                : OptionalLong.empty();
     }
 }

@@ -87,11 +87,6 @@ public final class NodesCommand extends CommandGroup {
                             .column("disks", node -> disks.get(node.id()))
                             .column("broker", node -> cluster.isBroker(node.id()))
                             .build();
-            table.withLegacyField("leads", "leaders")
-                    .withLegacyField(
-                            "role",
-                            "quorumRole",
-                            role -> role.equals("observer") ? "listener" : role);
             print(table, "The cluster has no nodes.");
         }
 

@@ -260,7 +260,6 @@ public final class TopicsCommand extends CommandGroup {
             object.put("internal", topic.isInternal());
             object.put("configs", configs);
             object.put("durability", durability);
-            object.put("durable", durability); // Legacy name.
             object.put("partitions", partitions(topic).asObjects());
             return object;
         }

@@ -36,9 +36,7 @@ final class UpgradeCommand extends CommandGroup {
                             new ListenerPages(admin, client().properties(Map.of())),
                             levels.responding());
             var table =
-                    new Table("node", "supportedLevel", "finalizedLevel", "syncMs")
-                            .withLegacyField("knows", "supportedLevel")
-                            .withLegacyField("inUse", "finalizedLevel");
+                    new Table("node", "supportedLevel", "finalizedLevel", "syncMs");
             levels.supported()
                     .forEach((node, level) ->
                             table.row(

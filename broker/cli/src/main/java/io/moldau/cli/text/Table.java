@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class Table {
     private final List<String> columns;
     private final List<List<Object>> rows = new ArrayList<>();
-    private final List<LegacyField> legacyFields = new ArrayList<>();
-
-    private record LegacyField(String name, int column, UnaryOperator<Object> toLegacyValue) {}
 
     public Table(String... columns) {
         this.columns = List.of(columns);
@@ -58,20 +55,6 @@ public final class Table {
         }
     }
 
-    /// Repeats a column in the JSON output under the name that earlier releases used.
-    public Table withLegacyField(String name, String column) {
-        return withLegacyField(name, column, UnaryOperator.identity());
-    }
-
-    /// @param toLegacyValue maps the column's value to the value that earlier releases printed
-    public Table withLegacyField(String name, String column, UnaryOperator<Object> toLegacyValue) {
-        if (!columns.contains(column)) {
-            throw new IllegalArgumentException("unknown column " + column);
-        }
-        legacyFields.add(new LegacyField(name, columns.indexOf(column), toLegacyValue));
-        return this;
-    }
-
     /// @param values one for each column; null if the value is unknown
     public Table row(@Nullable Object... values) {
         if (values.length != columns.size()) {
@@ -86,16 +69,13 @@ public final class Table {
         return rows.isEmpty();
     }
 
-    /// Returns one map per row, with the keys in column order, followed by the legacy fields.
+    /// Returns one map per row, with the keys in column order.
     public List<Map<String, Object>> asObjects() {
         var objects = new ArrayList<Map<String, Object>>();
         for (var row : rows) {
             var object = new LinkedHashMap<String, Object>();
             for (int i = 0; i < columns.size(); i++) {
                 object.put(columns.get(i), row.get(i));
-            }
-            for (var field : legacyFields) {
-                object.put(field.name(), field.toLegacyValue().apply(row.get(field.column())));
             }
             objects.add(object);
         }

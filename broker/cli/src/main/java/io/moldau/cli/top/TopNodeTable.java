@@ -8,10 +8,8 @@ import static io.moldau.cli.top.ColumnUnit.PERCENT;
 import static io.moldau.cli.top.ColumnUnit.PER_SECOND;
 import static io.moldau.cli.top.ColumnUnit.TEXT;
 
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
 /// Builds the table of nodes, including those that do not respond.
 final class TopNodeTable {
@@ -35,19 +33,6 @@ final class TopNodeTable {
                 .integer("partitions", "REPLICAS", COUNT, sum(TopMetricNames.PARTITIONS))
                 .integer("diskFreeBytes", "DISK FREE", BYTES, TopNodeTable::diskFree)
                 .build("Nodes", rates.later().nodes());
-    }
-
-    /// Adds `state` to a row of the JSON output: the `status` as earlier releases printed it.
-    static void addLegacyState(Map<String, @Nullable Object> row) {
-        var status = String.valueOf(row.get("status"));
-        row.put(
-                "state",
-                switch (status) {
-                    case "serving" -> "serves";
-                    case "no-metrics" -> "silent";
-                    case "fenced" -> "away";
-                    default -> status;
-                });
     }
 
     private static String status(NodeScrape node) {

@@ -97,13 +97,8 @@ public final class TopSnapshot {
     public Map<String, Object> asObject() {
         var object = new LinkedHashMap<String, Object>();
         object.put("problems", problems);
-        tables.forEach((section, table) -> {
-            var rows = table.sorted(table.defaultSortColumn(), false).asObjects();
-            if (section == TopSection.NODES) {
-                rows.forEach(TopNodeTable::addLegacyState);
-            }
-            object.put(section.jsonField(), rows);
-        });
+        tables.forEach((section, table) ->
+                object.put(section.jsonField(), table.sorted(table.defaultSortColumn(), false).asObjects()));
         return object;
     }
 }

@@ -58,18 +58,4 @@ class TableTest {
     void rejectsARowWithTheWrongNumberOfValues() {
         assertThatThrownBy(() -> new Table("a", "b").row(1)).hasMessage("1 values for 2 columns");
     }
-
-    @Test
-    void legacyFieldsAppearOnlyInJson() {
-        var table =
-                new Table("count", "role")
-                        .withLegacyField("times", "count")
-                        .withLegacyField("kind", "role", role -> "old " + role)
-                        .row(2, "voter");
-
-        assertThat(Json.of(table.asObjects()))
-                .isEqualTo("[{\"count\":2,\"role\":\"voter\",\"times\":2,\"kind\":\"old voter\"}]");
-        assertThat(table.asText(header -> header).lines())
-                .containsExactly("COUNT  ROLE", "    2  voter");
-    }
 }

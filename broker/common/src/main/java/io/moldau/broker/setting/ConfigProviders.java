@@ -167,8 +167,7 @@ public final class ConfigProviders {
         try {
             provider.close();
         } catch (IOException | RuntimeException failed) {
-            // The logger has its released name.
-            LoggerFactory.getLogger("io.moldau.broker.config.ConfigProviders")
+            LoggerFactory.getLogger(ConfigProviders.class)
                     .atWarn()
                     .addKeyValue("provider", name)
                     .setCause(failed)

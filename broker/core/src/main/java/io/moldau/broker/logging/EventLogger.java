@@ -1,6 +1,5 @@
 package io.moldau.broker.logging;
 
-import io.moldau.broker.logging.compat.LegacyLogKeys;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -104,15 +103,14 @@ final class EventLogger extends LegacyAbstractLogger implements LoggingEventAwar
         if (shown != level && !isInfoEnabled() && !rootThreshold.get().isEnabled(shown)) {
             return;
         }
-        var text = String.valueOf(message);
         output.write(
                 new LogEvent(
                         System.currentTimeMillis(),
                         shown,
                         name,
                         Thread.currentThread().getName(),
-                        text,
-                        LegacyLogKeys.addTo(name, text, keyValues),
+                        String.valueOf(message),
+                        keyValues,
                         Optional.ofNullable(failure)),
                 !isDebugEnabled());
     }

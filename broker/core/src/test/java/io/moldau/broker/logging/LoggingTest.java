@@ -125,15 +125,6 @@ class LoggingTest {
     }
 
     @Test
-    void writesALegacyKeyAfterItsStandardKey() {
-        // when
-        LOGGER.atWarn().addKeyValue("suppressed", 3).log("rejected");
-
-        // then
-        assertThat(lines()).contains("rejected suppressed=3 leftOut=3\n");
-    }
-
-    @Test
     void treatsATrailingThrowableAsTheCause() {
         // when
         LOGGER.error("lost {}", "t-0", new IllegalStateException("planted"));

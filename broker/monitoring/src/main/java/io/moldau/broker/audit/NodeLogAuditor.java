@@ -10,16 +10,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /// Writes logins and the requests of the admin API to the node's log, with or without an audit log.
-/// The names of the loggers are released, like the messages and keys.
 public final class NodeLogAuditor implements Auditor {
-    private static final Logger SESSIONS =
-            LoggerFactory.getLogger("io.moldau.broker.admin.auth.Authenticator");
-    private static final Logger REQUESTS =
-            LoggerFactory.getLogger("io.moldau.broker.admin.resource.ApiDispatcher");
-    private static final Logger SASL_FAILURES =
-            LoggerFactory.getLogger("io.moldau.broker.api.security.SaslAuthenticateHandler");
-    private static final Logger HTTP_FAILURES =
-            LoggerFactory.getLogger("io.moldau.broker.admin.auth.CredentialVerifier");
+    private static final Logger LOGGER = LoggerFactory.getLogger(NodeLogAuditor.class);
 
     private final RepetitionLimiter failures = new RepetitionLimiter(Clock.system());
 
@@ -31,13 +23,13 @@ public final class NodeLogAuditor implements Auditor {
         var host = AuditFormat.host(actor);
         switch (actor.channel()) {
             case KAFKA ->
-                    failures.event(SASL_FAILURES, Level.WARN, "authentication failed", host + actor.listener() + failure.reason())
+                    failures.event(LOGGER, Level.WARN, "authentication failed", host + actor.listener() + failure.reason())
                             .addKeyValue("client", actor.address())
                             .addKeyValue("listener", actor.listener())
                             .addKeyValue("reason", failure.reason())
                             .log();
             case HTTP ->
-                    failures.event(HTTP_FAILURES, Level.WARN, "admin API authentication failed", host)
+                    failures.event(LOGGER, Level.WARN, "admin API authentication failed", host)
                             .addKeyValue("client", actor.address())
                             .addKeyValue("reason", failure.reason())
                             .log();
@@ -47,7 +39,7 @@ public final class NodeLogAuditor implements Auditor {
 
     @Override
     public void onSessionStarted(Actor actor) {
-        SESSIONS.atInfo()
+        LOGGER.atInfo()
                 .addKeyValue("principal", actor.principal())
                 .addKeyValue("client", actor.address())
                 .log("admin session started");
@@ -55,7 +47,7 @@ public final class NodeLogAuditor implements Auditor {
 
     @Override
     public void onHttpRequestCompleted(Actor actor, String methodAndTarget) {
-        REQUESTS.atInfo()
+        LOGGER.atInfo()
                 .addKeyValue("principal", AuditFormat.principal(actor))
                 .addKeyValue("client", actor.address())
                 .addKeyValue("request", methodAndTarget)

@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /// Opens the inter-node port with the protection that [PeerProtectionPolicy] decides.
 final class InterNodePort {
-    /// Has the name of earlier releases, which log levels and queries may refer to.
-    private static final Logger LOGGER = LoggerFactory.getLogger("io.moldau.broker.app.PeerPort");
+    private static final Logger LOGGER = LoggerFactory.getLogger(InterNodePort.class);
 
     private InterNodePort() {}
 

@@ -31,7 +31,7 @@ class ClusterInfoTest {
                     .contains("\"version\":\"%s\"".formatted(BuildInfo.version()))
                     .contains("\"commit\":\"%s\"".formatted(BuildInfo.commit()))
                     .contains("\"certificateDaysLeft\":1")
-                    .contains("\"nodesWithoutAccessRules\":[]");
+                    .contains("\"nodesWithoutAuthorizer\":[]");
         }
     }
 

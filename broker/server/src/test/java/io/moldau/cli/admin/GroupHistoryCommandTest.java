@@ -56,9 +56,8 @@ class GroupHistoryCommandTest {
             assertThat(node.commands().output("groups", "history", "billing", "--partitions"))
                     .containsPattern("orders +0 +4\\b");
 
-            var legacyTarget = entry.group().replace("history@", "was@");
             assertThat(node.commands().output("groups", "history", "billing", "--format", "json"))
-                    .contains("\"resetTarget\":\"" + entry.group(), "\"place\":\"" + legacyTarget);
+                    .contains("\"resetTarget\":\"" + entry.group());
             assertThat(
                             node.commands()
                                     .output(
@@ -66,7 +65,7 @@ class GroupHistoryCommandTest {
                                             "reset-offsets",
                                             "billing",
                                             "--to",
-                                            legacyTarget))
+                                            entry.group()))
                     .containsPattern("orders +0 +9 +4\\b");
 
             node.commands()

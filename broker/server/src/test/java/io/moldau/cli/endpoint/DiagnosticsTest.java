@@ -58,14 +58,14 @@ class DiagnosticsTest {
                 consumer.commitSync();
 
                 assertThat(moldau.apply("clients --seconds 0.01"))
-                        .contains("\"clientId\":\"reader\"", "\"tells\":null");
+                        .contains("\"clientId\":\"reader\"", "\"clientMetrics\":null");
             }
 
             assertThat(moldau.apply("groups explain billing"))
                     .contains(
-                            "\"kind\":\"joined\"",
+                            "\"type\":\"joined\"",
                             "\"type\":\"left\"",
-                            "\"stoodStillMs\":",
+                            "\"pausedMs\":",
                             "\"moved\":[]");
             assertThat(moldau.apply("groups history billing --partitions"))
                     .contains("\"topic\":\"orders\"", "\"offset\":1");

@@ -117,18 +117,5 @@ public enum SimFault {
     /// All machines lose power at once, each with a loss of its own, and return in any order. A
     /// synced topic must lose nothing. In a cached one, an acknowledged record must survive if a
     /// replica that answers still has it.
-    POWER_CUT;
-
-    /// Returns the name in earlier releases. `--without` still accepts it, and the JSON field
-    /// `faults` still contains it.
-    public String legacyName() {
-        return switch (this) {
-            case TRUNCATION -> "DAMAGE";
-            case PARTITION -> "CUT";
-            case STREAM_FAILURE -> "BREAK";
-            case COMMAND_DUPLICATE -> "COMMAND_AGAIN";
-            case FENCING -> "FALSE_ALARM";
-            default -> name();
-        };
-    }
+    POWER_CUT
 }

@@ -116,7 +116,7 @@ public final class GroupModel {
     /// @param advice empty if no setting can help
     public record RebalanceCause(
             String type, String member, String client, String reason, String advice) {
-        /// The types whose `kind` in earlier interfaces has another name.
+        /// The types that have another name as a stored reason and in the column `kind`.
         public static final Map<String, String> KINDS_BY_TYPE =
                 Map.of(
                         "rejoined",
@@ -131,11 +131,6 @@ public final class GroupModel {
                     .filter(type -> KINDS_BY_TYPE.get(type).equals(kind))
                     .findFirst()
                     .orElse(kind);
-        }
-
-        /// Returns the type under its name in earlier interfaces.
-        public String kind() {
-            return KINDS_BY_TYPE.getOrDefault(type, type);
         }
     }
 

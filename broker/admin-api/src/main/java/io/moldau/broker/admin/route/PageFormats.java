@@ -16,7 +16,7 @@ import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import java.util.Map;
 
 /// The columns of the diagnostic pages, which are a public interface. A parameter `legacy` selects
-/// the column names of the path that earlier releases serve.
+/// the column names of a page's alias, which the commands of 0.5.0 read.
 public final class PageFormats {
     /// In the response to a client that is not authenticated, the id of the node whose Kafka
     /// listeners also serve the page.
@@ -47,7 +47,7 @@ public final class PageFormats {
     public static final TsvFormat<Client> CLIENTS =
             new TsvFormat<>(
                     Client.class,
-                    "node connection listener address principal clientId library version requests receivedBytes sentBytes tells=clientMetrics clientMetrics throttleTimeMs",
+                    "node connection listener address principal clientId library version requests receivedBytes sentBytes clientMetrics throttleTimeMs",
                     Map.of());
     public static final TsvFormat<ClientUsage> CLIENT_USAGE =
             new TsvFormat<>(
@@ -57,7 +57,7 @@ public final class PageFormats {
     public static final TsvFormat<TopicSegment> SEGMENTS =
             new TsvFormat<>(
                     TopicSegment.class,
-                    "node partition role=leader baseOffset endOffset sizeBytes firstTimestampMs lastTimestampMs ageMs active next dueMs why=reason reason tier",
+                    "node partition role=leader baseOffset endOffset sizeBytes firstTimestampMs lastTimestampMs ageMs active next dueMs reason tier",
                     Map.of("role", Map.of("true", "leader", "false", "follower")));
     public static final TsvFormat<OffsetSnapshot> OFFSET_HISTORY =
             new TsvFormat<>(OffsetSnapshot.class, "node atMs topic partition offset", Map.of());

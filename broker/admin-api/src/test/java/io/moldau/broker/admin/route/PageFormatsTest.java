@@ -99,7 +99,7 @@ class PageFormatsTest {
     @Test
     void readsAPageWithMissingAndUnknownColumns() {
         var page =
-                "node|partition|role|baseOffset|endOffset|sizeBytes|active|next|why|color\n2|0|follower|0|5|80|true|kept|new|red";
+                "node|partition|role|baseOffset|endOffset|sizeBytes|active|next|reason|color\n2|0|follower|0|5|80|true|kept|new|red";
 
         assertThat(PageFormats.SEGMENTS.read(page.replace('|', '\t').lines().toList()))
                 .containsExactly(

@@ -22,9 +22,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// None of these changes when a container restarts with the same volume.
 final class DirectoryFingerprint {
-    /// Has its released name, which log queries and logger levels use.
     private static final Logger LOGGER =
-            LoggerFactory.getLogger("io.moldau.broker.app.DirectoryFingerprint");
+            LoggerFactory.getLogger(DirectoryFingerprint.class);
 
     private static final String UNKNOWN = "unknown";
 

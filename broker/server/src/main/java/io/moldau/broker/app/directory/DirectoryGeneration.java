@@ -31,9 +31,8 @@ import org.slf4j.LoggerFactory;
 /// @param completed the latest generation that a log directory must have to count as current
 /// @param incarnations see [DirectoryHistory]
 record DirectoryGeneration(Uuid metadataId, long number, long completed, List<Uuid> incarnations) {
-    /// Has its released name, which log queries and logger levels use.
     private static final Logger LOGGER =
-            LoggerFactory.getLogger("io.moldau.broker.app.DirectoryGeneration");
+            LoggerFactory.getLogger(DirectoryGeneration.class);
 
     static final String FILE = "generation.properties";
 

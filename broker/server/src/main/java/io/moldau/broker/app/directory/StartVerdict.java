@@ -26,9 +26,8 @@ import org.slf4j.LoggerFactory;
 /// docs/internals/directories.md has the table of the evidence.
 @NullMarked
 public final class StartVerdict {
-    /// Has its released name, which log queries and logger levels use.
     private static final Logger LOGGER =
-            LoggerFactory.getLogger("io.moldau.broker.app.DataDirectories");
+            LoggerFactory.getLogger(StartVerdict.class);
 
     /// Keeps the registration within one entry of the metadata log.
     private static final int INTACT_REPLICAS_MAX = 25_000;

@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Finds the directories that hang while the node starts, before the watchdog and the admin
 /// endpoint exist.
 public final class StartupDiskCheck {
-    /// Has its released name, which log queries and logger levels use.
-    private static final Logger LOGGER = LoggerFactory.getLogger("io.moldau.broker.app.StartupDiskCheck");
+    private static final Logger LOGGER = LoggerFactory.getLogger(StartupDiskCheck.class);
 
     /// The wait for a log directory, as a multiple of `broker.stall.timeout.ms`. It is long enough
     /// for a disk to spin up, because the directory then stays offline until the next start.

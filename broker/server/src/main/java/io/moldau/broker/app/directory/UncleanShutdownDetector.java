@@ -14,9 +14,8 @@ import org.slf4j.LoggerFactory;
 /// eventually. Only a machine failure can lose the tail of a log. The kernel's boot id
 /// distinguishes the two cases. Without a boot id, every unclean shutdown counts as data loss.
 public final class UncleanShutdownDetector {
-    /// Has its released name, which log queries and logger levels use.
     private static final Logger LOGGER =
-            LoggerFactory.getLogger("io.moldau.broker.app.UncleanShutdownDetector");
+            LoggerFactory.getLogger(UncleanShutdownDetector.class);
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final String FILE = "boot.id";
