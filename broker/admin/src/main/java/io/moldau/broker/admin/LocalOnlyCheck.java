@@ -3,8 +3,6 @@ package io.moldau.broker.admin;
 import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.http.HttpExchange;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 
 /// Restricts routes that name clients, users and groups to clients on the node's machine, if they
 /// require no login.
@@ -24,15 +22,5 @@ final class LocalOnlyCheck {
     /// @param localAddress the local address that the client connected to
     static boolean isLocal(InetAddress client, InetAddress localAddress) {
         return client.isLoopbackAddress() || client.equals(localAddress);
-    }
-
-    /// A command on the node's machine connects to the advertised address, so it is not on
-    /// loopback.
-    static boolean isOwnAddress(InetAddress client) {
-        try {
-            return client.isLoopbackAddress() || NetworkInterface.getByInetAddress(client) != null;
-        } catch (SocketException _) {
-            return false;
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.http.HttpExchange;
+import io.moldau.env.HostPort;
 import io.moldau.proto.admin.PageResponse;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -116,7 +117,7 @@ public final class RouteDispatcher {
         if (caller.isAnonymous()
                 && found.filter(match -> match.route().allowsRemoteAnonymous(security)).isEmpty()
                 && !security.checksPermissions()
-                && !LocalOnlyCheck.isOwnAddress(caller.address().getAddress())) {
+                && !HostPort.isLocal(caller.address().getAddress())) {
             return AdminResponse.line(
                     403,
                     "This node has no authorizer, so it serves no pages to anonymous clients on other machines. Use a listener with authentication.");

@@ -81,7 +81,7 @@ final class CheckClusterCommand extends AdminCommand {
         }
     }
 
-    /// Any broker of this version checks the whole cluster.
+    /// Any broker checks the whole cluster.
     private List<Finding> read(Admin admin) throws Exception {
         var pages =
                 new ListenerPages(
@@ -90,22 +90,16 @@ final class CheckClusterCommand extends AdminCommand {
         for (int node :
                 admin.describeCluster().nodes().get().stream().map(Node::id).sorted().toList()) {
             try {
-                var page = pages.find(node, PageFormats.CHECKS_PATH);
-                if (page.isPresent()) {
-                    return PageFormats.CHECKS.read(page.get().lines().toList());
-                }
+                return PageFormats.CHECKS.read(pages.read(node, PageFormats.CHECKS_PATH).lines().toList());
             } catch (CliException unavailable) {
                 reasons.add(unavailable.getMessage());
             }
         }
         var message =
                 reasons.isEmpty()
-                        ? "No running broker has a version with this check."
+                        ? "No broker is running."
                         : String.join(" ", reasons);
-        var remedy =
-                reasons.isEmpty()
-                        ? "Upgrade the nodes, and repeat the check."
-                        : "Repeat the check as a user with Describe and DescribeConfigs on the cluster, from a machine that reaches the brokers.";
+        var remedy = "Repeat the check as a user with Describe and DescribeConfigs on the cluster, from a machine that reaches the brokers.";
         return Stream.of(Check.values()).map(check -> check.unchecked(message, remedy)).toList();
     }
 

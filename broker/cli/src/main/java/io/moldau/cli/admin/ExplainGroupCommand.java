@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;
@@ -79,7 +78,7 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
                 printNotice("moldau: The lag is not explained. " + unavailable.getMessage());
             }
         }
-        var rebalances = diagnostics(admin).rebalances(group, node);
+        var rebalances = diagnostics(admin).rebalances(group);
         var share =
                 follow
                         ? Optional.<ShareGroupReport>empty()
@@ -154,10 +153,10 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
     /// changes; the new coordinator reports the change.
     private List<Rebalance> rebalancesAfter(Admin admin, long lastPrintedMs) throws Exception {
         try {
-            return diagnostics(admin).rebalances(group, coordinator(admin)).stream()
+            return diagnostics(admin).rebalances(group).stream()
                     .filter(rebalance -> rebalance.atMs() > lastPrintedMs)
                     .toList();
-        } catch (CliException | ExecutionException unavailable) {
+        } catch (CliException unavailable) {
             return List.of();
         }
     }

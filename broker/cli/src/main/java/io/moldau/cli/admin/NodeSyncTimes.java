@@ -15,8 +15,7 @@ import org.jspecify.annotations.NullMarked;
 final class NodeSyncTimes {
     private NodeSyncTimes() {}
 
-    /// Returns milliseconds by node id. Omits a node that runs an earlier version, cannot be
-    /// reached or denies the request.
+    /// Returns milliseconds by node id. Omits a node that cannot be reached or denies the request.
     static Map<Integer, Double> read(ListenerPages pages, List<Integer> nodes) {
         var times = new ConcurrentHashMap<Integer, Double>();
         try (var readers = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -29,12 +28,8 @@ final class NodeSyncTimes {
 
     private static Optional<Double> read(ListenerPages pages, int node) {
         try {
-            return pages.find(node, PageFormats.NODE_CHECKS_PATH)
-                    .map(page ->
-                            PageFormats.NODE_CHECKS
-                                    .read(page.lines().toList())
-                                    .getFirst()
-                                    .syncMs());
+            var page = pages.read(node, PageFormats.NODE_CHECKS_PATH).lines().toList();
+            return Optional.ofNullable(PageFormats.NODE_CHECKS.read(page).getFirst().syncMs());
         } catch (CliException _) {
             return Optional.empty();
         }

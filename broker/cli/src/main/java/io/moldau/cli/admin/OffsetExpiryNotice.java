@@ -18,7 +18,7 @@ record OffsetExpiryNotice(long offsets, long expiresInMs) {
             throws Exception {
         try {
             return diagnostics
-                    .offsetExpiry(group.groupId(), group.coordinator())
+                    .offsetExpiry(group.groupId())
                     .map(expiry -> new OffsetExpiryNotice(expiry.offsets(), expiry.expiresInMs()));
         } catch (CliException unreachable) {
             return Optional.empty();

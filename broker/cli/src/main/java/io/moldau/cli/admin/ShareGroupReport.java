@@ -66,7 +66,7 @@ final class ShareGroupReport {
         var report = new ShareGroupReport(group.get(), offsets(admin, groupId));
         report.offline.check(admin, report.allPartitions());
         try {
-            for (var offset : diagnostics.sharePartitions(groupId, group.get().coordinator())) {
+            for (var offset : diagnostics.sharePartitions(groupId)) {
                 report.details.put(
                         new TopicPartition(offset.topic(), offset.partition()), asRow(offset));
             }

@@ -13,13 +13,13 @@ import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.cli.common.CliException;
+import io.moldau.proto.admin.PageRequest;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -47,7 +47,7 @@ final class AdminApiClient {
         private static final long serialVersionUID = 1;
 
         /// Whether it rejected the way in which the client connected, and not the request.
-        private final boolean isAboutConnection;
+        final boolean isAboutConnection;
 
         private RejectedException(String message, ApiError error) {
             super(message);
@@ -78,11 +78,31 @@ final class AdminApiClient {
     /// Reads all pages of a list.
     <Q, T> Page<T> list(ApiRoute<Q, Page<T>> route, Function<PageQuery, Q> request)
             throws Exception {
+        return allPages(query -> call(route, request.apply(query)));
+    }
+
+    /// Reads one node's part of a list; see [#callNode].
+    <Q, T> List<T> listNode(Node node, ApiRoute<Q, Page<T>> route, Function<PageQuery, Q> request)
+            throws Exception {
+        var page = allPages(query -> callNode(node, route, request.apply(query)));
+        for (var missing : page.unavailableNodes()) {
+            if (missing.node() == node.id()) {
+                throw CliException.failure(missing.reason());
+            }
+        }
+        return page.items();
+    }
+
+    private interface PageReader<T> {
+        Page<T> read(PageQuery query) throws Exception;
+    }
+
+    private static <T> Page<T> allPages(PageReader<T> reader) throws Exception {
         var items = new ArrayList<T>();
         Page<T> page;
         do {
             var query = new PageQuery(null, null, false, items.size(), PageQuery.LIMIT_MAX);
-            page = call(route, request.apply(query));
+            page = reader.read(query);
             items.addAll(page.items());
         } while (items.size() < page.total() && !page.items().isEmpty());
         return new Page<>(items, items.size(), page.unavailableNodes());
@@ -98,6 +118,11 @@ final class AdminApiClient {
         if (known != null) {
             try {
                 return route.readResponse(known.send("GET", target));
+            } catch (RejectedException rejected) {
+                // A listener may serve this client only some routes.
+                if (!rejected.isAboutConnection) {
+                    throw rejected;
+                }
             } catch (CliException unreachable) {
                 current = null;
             }
@@ -130,19 +155,10 @@ final class AdminApiClient {
                                 .collect(Collectors.joining(" ")));
     }
 
-    /// Sends a GET request to the listener of one node, so that it depends on no other node.
-    /// Returns empty if the user has named endpoints, or if the listener does not serve the
-    /// request.
-    <Q, S> Optional<S> callNode(Node node, ApiRoute<Q, S> route, Q request) {
-        if (!locator.given().isEmpty()) {
-            return Optional.empty();
-        }
-        try {
-            var body = sendToListener(node, "GET", RequestBinding.target(route, request));
-            return Optional.of(route.readResponse(body));
-        } catch (CliException | RejectedException _) {
-            return Optional.empty();
-        }
+    /// Sends a GET request to the listener of one node, which asks no other node.
+    <Q, S> S callNode(Node node, ApiRoute<Q, S> route, Q request) throws RejectedException {
+        var target = RequestBinding.target(route, request);
+        return route.readResponse(sendToListener(node, "GET", target, true));
     }
 
     /// Sends a DELETE request once, to the endpoint of the last successful [#call], which is known
@@ -161,7 +177,7 @@ final class AdminApiClient {
         var endpoints = new ArrayList<Endpoint>();
         locator.given().forEach(url -> endpoints.add(overHttp(() -> url)));
         for (var node : nodes) {
-            endpoints.add((method, target) -> sendToListener(node, method, target));
+            endpoints.add((method, target) -> sendToListener(node, method, target, false));
         }
         if (locator.given().isEmpty()) {
             nodes.forEach(node -> endpoints.add(overHttp(() -> locator.urlOf(node))));
@@ -169,14 +185,15 @@ final class AdminApiClient {
         return endpoints;
     }
 
-    private byte[] sendToListener(Node node, String method, String target)
+    private byte[] sendToListener(Node node, String method, String target, boolean isForThisNodeOnly)
             throws RejectedException {
+        var request = PageRequest.newBuilder().setMethod(method).setTarget(target).setThisNodeOnly(isForThisNodeOnly).build();
         var response =
                 listeners
-                        .callApi(node, method, target)
+                        .callApi(node, request)
                         .orElseThrow(() ->
                                 CliException.failure(
-                                        "The Kafka listener of node %s does not serve the admin API: the node runs an earlier version, or is busy."
+                                        "The Kafka listener of node %s does not serve the admin API: the node is starting or busy."
                                                 .formatted(node.id())));
         var body = response.getBody().toByteArray();
         if (response.getStatus() != HttpURLConnection.HTTP_OK) {
@@ -237,6 +254,6 @@ final class AdminApiClient {
                         url,
                         url.startsWith("https")
                                 ? "use --user NAME"
-                                : "upgrade the node or set admin.tls=true on it, because a password is only sent over TLS");
+                                : "set admin.tls=true on it, because a password is only sent over TLS");
     }
 }

@@ -28,8 +28,8 @@ import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
-import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.cli.common.CliException;
+import java.net.HttpURLConnection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -45,14 +45,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
-import org.jspecify.annotations.Nullable;
 
 /// The state of a cluster that only its admin API has. Thread-safe.
 ///
-/// The tab-separated pages are used if the admin API does not return the data: the nodes run an
-/// earlier release, the upgrade is not finalized, or the client may not use the API. The methods
-/// throw [CliException] if neither returns it.
+/// The methods throw [CliException] if no node returns the data.
 public final class Diagnostics {
+    private static final String METRICS_PATH = "/metrics";
+
     /// The admin endpoint serves only a part of the metrics without a login.
     private static final Predicate<String> HIDES_SERIES =
             Pattern.compile("^moldau_metrics_hidden_series [1-9]").asPredicate();
@@ -63,11 +62,8 @@ public final class Diagnostics {
     private final ListenerPages listeners;
     private final AdminApiClient api;
 
-    /// The pages that their node's own endpoint failed to serve, so that their data is read through
-    /// another node.
-    private final Set<NodePage> indirectPages = ConcurrentHashMap.newKeySet();
-
-    private record NodePage(int nodeId, String path) {}
+    /// The nodes whose own endpoint failed to serve `/metrics`, so that another node is asked.
+    private final Set<Integer> indirectNodes = ConcurrentHashMap.newKeySet();
 
     /// The items of several nodes.
     ///
@@ -83,56 +79,41 @@ public final class Diagnostics {
     }
 
     public Partial<Client> clients() throws Exception {
-        return fromEach(
-                () -> api.list(ApiRoutes.CLIENTS, page -> page),
-                this::nodes,
-                TabSeparatedPages::clients);
+        return fromEach(ApiRoutes.CLIENTS, page -> page, this::nodes);
     }
 
     public Partial<Denial> denials() throws Exception {
-        return fromEach(
-                () -> api.list(ApiRoutes.DENIALS, page -> page),
-                this::nodes,
-                TabSeparatedPages::denials);
+        return fromEach(ApiRoutes.DENIALS, page -> page, this::nodes);
     }
 
     /// @param nodes the nodes whose segments are needed; those of others may be included
     public Partial<TopicSegment> segments(
             String topic, boolean withFollowers, Collection<Node> nodes) throws Exception {
-        return fromEach(
-                () ->
-                        api.list(
-                                ApiRoutes.SEGMENTS,
-                                page -> new SegmentsRequest(topic, withFollowers, page)),
-                () -> nodes,
-                pages -> pages.segments(topic));
+        return fromEach(ApiRoutes.SEGMENTS, page -> new SegmentsRequest(topic, withFollowers, page), () -> nodes);
     }
 
     /// Returns no items unless the topic is tiered.
     public List<PartitionTiers> tiers(String topic) throws Exception {
-        return withoutFallback(
+        return orFail(
                         () -> api.list(ApiRoutes.TIERS, page -> new TopicListRequest(topic, page)))
                 .items();
     }
 
     public Page<TopicStray> strays(String topic) throws Exception {
-        return withoutFallback(
+        return orFail(
                 () -> api.list(ApiRoutes.STRAYS, page -> new TopicListRequest(topic, page)));
     }
 
     public StrayRecordPage strayRecords(StrayRecordsRequest request) throws Exception {
-        return withoutFallback(() -> api.call(ApiRoutes.STRAY_RECORDS, request));
+        return orFail(() -> api.call(ApiRoutes.STRAY_RECORDS, request));
     }
 
-    public List<Rebalance> rebalances(String group, Node coordinator) throws Exception {
-        return fromOne(
-                () -> listOf(ApiRoutes.REBALANCES, group),
-                () -> List.of(coordinator),
-                pages -> pages.rebalances(group));
+    public List<Rebalance> rebalances(String group) throws Exception {
+        return listOf(ApiRoutes.REBALANCES, group);
     }
 
     public LagExplanation lag(String group) throws Exception {
-        return withoutFallback(() -> api.call(ApiRoutes.LAG_EXPLANATION, new GroupRequest(group)));
+        return orFail(() -> api.call(ApiRoutes.LAG_EXPLANATION, new GroupRequest(group)));
     }
 
     /// Returns the `progress` of the groups that have one, or nothing if the API is unavailable.
@@ -150,140 +131,113 @@ public final class Diagnostics {
     }
 
     public List<OffsetSnapshot> offsetHistory(String group) throws Exception {
-        return fromOne(
-                () -> listOf(ApiRoutes.OFFSET_HISTORY, group),
-                this::nodes,
-                pages -> pages.offsetHistory(group));
+        return listOf(ApiRoutes.OFFSET_HISTORY, group);
     }
 
     /// Omits the partitions whose leader is unavailable.
-    public List<GroupOffset> sharePartitions(String group, Node coordinator) throws Exception {
-        return fromOne(
-                () ->
-                        listOf(ApiRoutes.GROUP_OFFSETS, group).stream()
-                                .filter(offset -> offset.share() != null)
-                                .toList(),
-                () -> List.of(coordinator),
-                pages -> pages.sharePartitions(group));
+    public List<GroupOffset> sharePartitions(String group) throws Exception {
+        return listOf(ApiRoutes.GROUP_OFFSETS, group).stream()
+                .filter(offset -> offset.share() != null)
+                .toList();
     }
 
     /// Returns empty if none of the group's offsets expires soon.
-    public Optional<OffsetExpiry> offsetExpiry(String group, Node coordinator) throws Exception {
-        return fromOne(
-                () -> {
-                    var detail = api.call(ApiRoutes.GROUP, new GroupRequest(group));
-                    return Optional.ofNullable(detail.offsetsExpireInMs())
-                            .map(inMs -> new OffsetExpiry(group, detail.expiringOffsets(), inMs));
-                },
-                () -> List.of(coordinator),
-                pages -> pages.offsetExpiry(group));
+    public Optional<OffsetExpiry> offsetExpiry(String group) throws Exception {
+        var detail = orFail(() -> api.call(ApiRoutes.GROUP, new GroupRequest(group)));
+        return Optional.ofNullable(detail.offsetsExpireInMs())
+                .map(inMs -> new OffsetExpiry(group, detail.expiringOffsets(), inMs));
     }
 
     /// Returns the names of the users that bypass ACLs.
     public List<String> adminUsers() throws Exception {
-        return fromOne(
-                () ->
-                        api.list(ApiRoutes.USERS, page -> page).items().stream()
-                                .filter(UserSummary::admin)
-                                .map(UserSummary::name)
-                                .toList(),
-                this::nodes,
-                pages -> pages.lines("/admins"));
+        return orFail(() -> api.list(ApiRoutes.USERS, page -> page)).items().stream()
+                .filter(UserSummary::admin)
+                .map(UserSummary::name)
+                .toList();
     }
 
-    /// Returns the lines of a node's metrics.
+    /// Returns the lines of a node's metrics. A client that may not read all of them through the
+    /// API gets those that `/metrics` shows it.
     public List<String> metrics(Node node) throws Exception {
-        var direct = api.callNode(node, ApiRoutes.NODE_METRICS, new NodeRequest(node.id()));
-        if (direct.isPresent()) {
-            return direct.get().text().lines().toList();
-        }
-        return fromNode(
-                node,
-                () ->
-                        api.call(ApiRoutes.NODE_METRICS, new NodeRequest(node.id()))
-                                .text()
-                                .lines()
-                                .toList(),
-                "/metrics",
-                lines ->
-                        lines.stream().anyMatch(HIDES_SERIES)
-                                ? listeners.read(node.id(), "/metrics").lines().toList()
-                                : lines);
+        var request = new NodeRequest(node.id());
+        var direct = tryNode(() -> api.callNode(node, ApiRoutes.NODE_METRICS, request).text());
+        Callable<String> fromApi = () -> api.call(ApiRoutes.NODE_METRICS, request).text();
+        return (direct.isPresent() ? direct.get() : metricsWithoutListener(node, fromApi)).lines().toList();
     }
 
-    /// Returns the clients that use the most of a node's thread time and memory.
-    public List<ClientUsage> clientUsage(Node node) throws Exception {
-        var all = new PageQuery(null, null, false, 0, PageQuery.LIMIT_MAX);
-        var direct =
-                api.callNode(node, ApiRoutes.CLIENT_USAGE, new ClientUsageRequest(node.id(), all))
-                        .filter(usage -> usage.unavailableNodes().isEmpty());
-        if (direct.isPresent()) {
-            return direct.get().items();
-        }
-        Callable<List<ClientUsage>> fromApi =
-                () -> {
-                    var usage =
-                            api.list(
-                                    ApiRoutes.CLIENT_USAGE,
-                                    page -> new ClientUsageRequest(node.id(), page));
-                    if (!usage.unavailableNodes().isEmpty()) {
-                        throw CliException.failure(usage.unavailableNodes().getFirst().reason());
-                    }
-                    return usage.items();
-                };
-        return fromNode(
-                node, fromApi, PageFormats.CLIENT_USAGE_PATH, PageFormats.CLIENT_USAGE::read);
-    }
-
-    /// For a node whose listener does not serve the API. Prefers the node's own endpoint to the
-    /// API, because it depends on no other node.
-    private <T> T fromNode(
-            Node node, Callable<T> fromApi, String path, Function<List<String>, T> fromPage)
-            throws Exception {
+    /// Prefers the node's own endpoint to the API, because it depends on no other node.
+    private String metricsWithoutListener(Node node, Callable<String> fromApi) throws Exception {
         if (!locator.given().isEmpty()) {
             try {
-                return withoutFallback(fromApi);
+                return orFail(fromApi);
             } catch (CliException failure) {
                 try {
-                    return fromPage.apply(listeners.read(node.id(), path).lines().toList());
+                    return listeners.read(node.id(), METRICS_PATH);
                 } catch (CliException unreadable) {
                     throw listeners.hasResponded() ? unreadable : failure;
                 }
             }
         }
-        // The page stays in the set if the node's endpoint fails or the request is interrupted.
-        var page = new NodePage(node.id(), path);
-        boolean triesApiFirst = !indirectPages.add(page);
-        var indirect = triesApiFirst ? tryApi(fromApi) : Optional.<T>empty();
+        // The node stays in the set if its endpoint fails or the request is interrupted.
+        boolean triesApiFirst = !indirectNodes.add(node.id());
+        var indirect = triesApiFirst ? tryApi(fromApi) : Optional.<String>empty();
         if (indirect.isPresent()) {
             return indirect.get();
         }
         try {
-            var lines = pagesOf(node).lines(path);
-            indirectPages.remove(page);
-            return fromPage.apply(lines);
+            var text = scrape(node);
+            indirectNodes.remove(node.id());
+            return text;
         } catch (CliException failure) {
             locator.forget(node);
             return (triesApiFirst ? indirect : tryApi(fromApi)).orElseThrow(() -> failure);
         }
     }
 
+    private String scrape(Node node) throws Exception {
+        var url = locator.urlOf(node);
+        var response = http.get(url, METRICS_PATH);
+        if (response.requiresLogin() || response.body().lines().anyMatch(HIDES_SERIES)) {
+            return listeners.read(node.id(), METRICS_PATH);
+        }
+        if (response.status() != HttpURLConnection.HTTP_OK) {
+            throw CliException.failure(
+                    "The admin endpoint %s rejected the request: %s"
+                            .formatted(url, response.body().strip()));
+        }
+        return response.body();
+    }
+
+    /// Returns the clients that use the most of a node's thread time and memory.
+    public List<ClientUsage> clientUsage(Node node) throws Exception {
+        Function<PageQuery, ClientUsageRequest> request = page -> new ClientUsageRequest(node.id(), page);
+        var direct = tryNode(() -> api.listNode(node, ApiRoutes.CLIENT_USAGE, request));
+        if (direct.isPresent()) {
+            return direct.get();
+        }
+        var usage = orFail(() -> api.list(ApiRoutes.CLIENT_USAGE, request));
+        if (!usage.unavailableNodes().isEmpty()) {
+            throw CliException.failure(usage.unavailableNodes().getFirst().reason());
+        }
+        return usage.items();
+    }
+
     /// Returns the deleted topics that can be restored, newest first.
     public List<DeletedTopic> trash() throws Exception {
-        return withoutFallback(() -> api.list(ApiRoutes.TRASH, page -> page)).items();
+        return orFail(() -> api.list(ApiRoutes.TRASH, page -> page)).items();
     }
 
     public void purge(DeletedTopicRequest topic) throws Exception {
         var _ = trash(); // Finds an endpoint of this cluster.
-        var _ = withoutFallback(() -> api.delete(ApiRoutes.PURGE_TOPIC, topic));
+        var _ = orFail(() -> api.delete(ApiRoutes.PURGE_TOPIC, topic));
     }
 
     private <T> List<T> listOf(ApiRoute<GroupListRequest, Page<T>> route, String group)
             throws Exception {
-        return api.list(route, page -> new GroupListRequest(group, page)).items();
+        return orFail(() -> api.list(route, page -> new GroupListRequest(group, page))).items();
     }
 
-    private static <T> T withoutFallback(Callable<T> fromApi) throws Exception {
+    private static <T> T orFail(Callable<T> fromApi) throws Exception {
         try {
             return fromApi.call();
         } catch (AdminApiClient.RejectedException rejected) {
@@ -293,7 +247,7 @@ public final class Diagnostics {
 
     private static <T> Optional<T> tryApi(Callable<T> fromApi) throws Exception {
         try {
-            return Optional.of(withoutFallback(fromApi));
+            return Optional.of(orFail(fromApi));
         } catch (CliException _) {
             return Optional.empty();
         }
@@ -303,99 +257,33 @@ public final class Diagnostics {
         return admin.describeCluster().nodes().get();
     }
 
-    private TabSeparatedPages pagesOf(Node node) throws Exception {
-        return new TabSeparatedPages(http, listeners, locator.urlOf(node), node.id());
+    /// The endpoints that the user has named come before a node's listener.
+    private <T> Optional<T> tryNode(Callable<T> fromListener) throws Exception {
+        return locator.given().isEmpty() ? tryApi(fromListener) : Optional.empty();
     }
 
-    private List<Callable<TabSeparatedPages>> pagesOf(Callable<Collection<Node>> nodes)
-            throws Exception {
-        return locator.given().isEmpty()
-                ? nodes.call().stream()
-                        .<Callable<TabSeparatedPages>>map(node -> () -> pagesOf(node))
-                        .toList()
-                : locator.given().stream()
-                        .<Callable<TabSeparatedPages>>map(
-                                url -> () -> new TabSeparatedPages(http, listeners, url, null))
-                        .toList();
-    }
-
-    /// Returns the result of the API, or else that of the first node whose page can be read.
-    private <T> T fromOne(
-            Callable<T> fromApi,
-            Callable<Collection<Node>> nodes,
-            Function<TabSeparatedPages, T> fromPage)
-            throws Exception {
-        Exception failure;
-        try {
-            return fromApi.call();
-        } catch (CliException | AdminApiClient.RejectedException unavailable) {
-            failure = unavailable;
-        }
-        for (var pages : pagesOf(nodes)) {
-            try {
-                return fromPage.apply(pages.call());
-            } catch (CliException unreadable) {
-                failure =
-                        failure instanceof AdminApiClient.RejectedException
-                                        && !listeners.hasResponded()
-                                ? failure
-                                : unreadable;
-            }
-        }
-        throw CliException.failure(failure.getMessage());
-    }
-
-    /// Returns the items of the API, completed from the pages of the nodes that it lacks.
-    private <T> Partial<T> fromEach(
-            Callable<Page<T>> fromApi,
-            Callable<Collection<Node>> nodes,
-            Function<TabSeparatedPages, List<T>> fromPage)
-            throws Exception {
-        Page<T> page;
-        try {
-            page = fromApi.call();
-        } catch (AdminApiClient.RejectedException rejected) {
-            return fromPages(nodes, fromPage, rejected.getMessage());
-        } catch (CliException _) {
-            return fromPages(nodes, fromPage, null);
-        }
-        var result = new Partial<T>(new ArrayList<>(page.items()), new LinkedHashSet<>());
-        for (var missing : page.unavailableNodes()) {
-            // A fenced node and a controller are not among the nodes.
-            var node =
-                    nodes.call().stream().filter(each -> each.id() == missing.node()).findFirst();
-            try {
-                var pages = pagesOf(node.orElseThrow(() -> CliException.failure(missing.reason())));
-                result.items().addAll(fromPage.apply(pages));
-            } catch (CliException _) {
-                result.errors().add(missing.reason());
-            }
-        }
-        return result;
-    }
-
-    /// @param rejection the API's reason, which says more than the failure of a page, unless a
-    ///   listener has authenticated the client
-    private <T> Partial<T> fromPages(
-            Callable<Collection<Node>> nodes,
-            Function<TabSeparatedPages, List<T>> fromPage,
-            @Nullable String rejection)
+    /// Returns the items of all nodes. If no node serves them to this client, each node may still
+    /// serve its own.
+    private <Q, T> Partial<T> fromEach(
+            ApiRoute<Q, Page<T>> route, Function<PageQuery, Q> request, Callable<Collection<Node>> nodes)
             throws Exception {
         var result = new Partial<T>(new ArrayList<>(), new LinkedHashSet<>());
-        boolean anyResponded = false;
-        for (var pages : pagesOf(nodes)) {
-            try {
-                result.items().addAll(fromPage.apply(pages.call()));
-                anyResponded = true;
-            } catch (CliException failure) {
-                result.errors().add(failure.getMessage());
+        try {
+            var page = api.list(route, request);
+            result.items().addAll(page.items());
+            page.unavailableNodes().forEach(missing -> result.errors().add(missing.reason()));
+        } catch (AdminApiClient.RejectedException rejected) {
+            var asked = rejected.isAboutConnection ? nodes.call() : List.<Node>of();
+            for (var node : asked) {
+                try {
+                    result.items().addAll(api.listNode(node, route, request));
+                } catch (CliException | AdminApiClient.RejectedException failure) {
+                    result.errors().add("Node %s is not shown. %s".formatted(node.id(), failure.getMessage()));
+                }
             }
-        }
-        if (!anyResponded && !result.errors().isEmpty()) {
-            throw CliException.failure(
-                    rejection == null || listeners.hasResponded()
-                            ? result.errors().iterator().next()
-                            : rejection);
+            if (result.errors().size() == asked.size()) {
+                throw CliException.failure(rejected.getMessage());
+            }
         }
         return result;
     }

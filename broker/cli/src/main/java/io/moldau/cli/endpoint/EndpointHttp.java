@@ -31,9 +31,9 @@ final class EndpointHttp {
     private @Nullable SSLSocketFactory sockets;
 
     /// @param clusterId the cluster that handled a request of the admin API
-    /// @param loginNodeId the node that requires a login for a page, or -1
+    /// @param requiresLogin whether a page has rejected the client for lack of a valid login
     record Response(
-            int status, boolean isJson, @Nullable String clusterId, int loginNodeId, String body) {}
+            int status, boolean isJson, @Nullable String clusterId, boolean requiresLogin, String body) {}
 
     EndpointHttp(Properties clientProperties) {
         settings = AdminClientConfig.configDef().parse(clientProperties);
@@ -72,7 +72,7 @@ final class EndpointHttp {
                         status,
                         "application/json".equals(connection.getContentType()),
                         clusterId == null ? null : URLDecoder.decode(clusterId, UTF_8),
-                        connection.getHeaderFieldInt(PageFormats.NODE_HEADER, -1),
+                        connection.getHeaderField(PageFormats.NODE_HEADER) != null,
                         stream == null ? "" : new String(stream.readAllBytes(), UTF_8));
             }
         } catch (SSLException failure) {

@@ -1,6 +1,5 @@
 package io.moldau.cli.endpoint;
 
-import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.env.HostPort;
@@ -15,7 +14,7 @@ import org.apache.kafka.common.Node;
 
 /// Calls the admin API, and reads the pages that require a login, through a node's Kafka listener,
 /// which accepts every kind of credentials that the client can have. Thread-safe.
-public final class ListenerPages {
+public class ListenerPages {
     private final Admin admin;
     private final Properties clientProperties;
     private volatile boolean hasResponded;
@@ -32,59 +31,39 @@ public final class ListenerPages {
 
     /// @throws CliException if the node is unreachable or rejects the request
     public String read(int nodeId, String target) {
-        return request(nodeId, target, page -> bodyOf(target, page));
+        var page = send(nodeId, () -> addressOf(nodeId), PageRequest.newBuilder().setTarget(target).build());
+        hasResponded = true;
+        var body = page.getBody().toStringUtf8();
+        if (page.getStatus() != 200) {
+            throw CliException.failure(body.strip());
+        }
+        return body;
     }
 
-    /// Reads a page that needs no admin endpoint. Returns empty if the node's version lacks it.
-    ///
-    /// @throws CliException if the node is unreachable or rejects the request
-    public Optional<String> find(int nodeId, String target) {
-        return request(
-                nodeId,
-                target,
-                page -> isUnknown(page) ? Optional.empty() : Optional.of(bodyOf(target, page)));
-    }
-
-    private static boolean isUnknown(PageResponse page) {
-        return PageFormats.isUnknownPage(page.getStatus(), page.getBody().toStringUtf8());
-    }
-
-    private interface Parser<T> {
-        T parse(PageResponse page) throws IOException;
-    }
-
-    /// Sends a request without a body to the admin API. Returns empty if the node's listeners do
-    /// not serve the API, as in version 0.3.0.
+    /// Sends a request to the admin API. Returns empty if the node is too busy to handle it.
     ///
     /// @throws CliException if the node is unreachable, or is not a node of Moldau
-    Optional<PageResponse> callApi(Node node, String method, String target) {
-        return request(
-                node.id(),
-                () -> new HostPort(node.host(), node.port()),
-                PageRequest.newBuilder().setMethod(method).setTarget(target).build(),
-                page -> Optional.of(page).filter(_ -> !page.getContentType().isEmpty()));
+    Optional<PageResponse> callApi(Node node, PageRequest request) {
+        var page = send(node.id(), () -> new HostPort(node.host(), node.port()), request);
+        return Optional.of(page).filter(_ -> !page.getContentType().isEmpty());
     }
 
     private interface Address {
         HostPort find() throws IOException, ExecutionException, InterruptedException;
     }
 
-    private <T> T request(int nodeId, String target, Parser<T> parser) {
-        return request(
-                nodeId,
-                () -> addressOf(nodeId),
-                PageRequest.newBuilder().setTarget(target).build(),
-                parser);
-    }
-
-    private <T> T request(int nodeId, Address address, PageRequest page, Parser<T> parser) {
+    private PageResponse send(int nodeId, Address address, PageRequest page) {
         var target = page.getTarget();
         try (var client = new EnvelopeClient(clientProperties)) {
             var broker = address.find();
             if (!client.isMoldau(broker)) {
                 throw new IOException("it is not a node of Moldau");
             }
-            return parser.parse(client.send(broker, page, PageResponse.parser()));
+            var response = client.send(broker, page, PageResponse.parser());
+            if (response.getStatus() == 0) {
+                throw new IOException("it runs a version that this command does not support");
+            }
+            return response;
         } catch (IOException | ExecutionException failure) {
             throw CliException.failure(
                     "Cannot read %s through the Kafka listener of node %s: %s."
@@ -102,21 +81,5 @@ public final class ListenerPages {
                 .findFirst()
                 .map(node -> new HostPort(node.host(), node.port()))
                 .orElseThrow(() -> new IOException("it is not an active broker of this cluster"));
-    }
-
-    private String bodyOf(String target, PageResponse page) throws IOException {
-        if (page.getStatus() == 0 && !target.equals(PageFormats.PROBLEMS_PATH)) {
-            throw new IOException(
-                    "it runs an earlier version, and another node uses the port of its admin.listen");
-        }
-        hasResponded = true;
-        var body = page.getBody().toStringUtf8();
-        if (page.getStatus() == 0) {
-            throw new IOException("it runs an earlier version");
-        }
-        if (page.getStatus() != 200) {
-            throw CliException.failure(body.strip());
-        }
-        return body;
     }
 }

@@ -1,7 +1,5 @@
-/// Reads what the Kafka protocol does not expose from the nodes' admin endpoints.
-///
-/// [Diagnostics] uses the admin API of any one node. If that is not possible, as with nodes of an
-/// earlier release, it reads each node's tab-separated pages.
+/// Reads what the Kafka protocol does not expose from the admin API, through the nodes' Kafka
+/// listeners or their admin endpoints.
 @NullMarked
 package io.moldau.cli.endpoint;
 

@@ -6,11 +6,9 @@ import io.moldau.cli.endpoint.Diagnostics;
 import io.moldau.cli.endpoint.Diagnostics.Partial;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -25,9 +23,6 @@ final class ClientUsageScraper {
     private final ExecutorService threads;
     private final Map<Integer, Future<List<ClientUsage>>> reads = new HashMap<>();
 
-    /// The nodes that are not asked, because their version does not measure its clients.
-    private final Set<Integer> earlierVersions = new HashSet<>();
-
     ClientUsageScraper(Diagnostics diagnostics, ExecutorService threads) {
         this.diagnostics = diagnostics;
         this.threads = threads;
@@ -35,7 +30,7 @@ final class ClientUsageScraper {
 
     void start(List<Node> nodes) {
         for (var node : nodes) {
-            if (!node.isFenced() && !earlierVersions.contains(node.id())) {
+            if (!node.isFenced()) {
                 reads.computeIfAbsent(
                         node.id(), _ -> threads.submit(() -> diagnostics.clientUsage(node)));
             }
@@ -47,18 +42,8 @@ final class ClientUsageScraper {
             throws InterruptedException {
         var usage = new Partial<ClientUsage>(new ArrayList<>(), new LinkedHashSet<>());
         for (var node : nodes) {
-            if (node.metrics() != null) {
-                if (node.metrics().series(TopMetricNames.MEMORY_LIMIT).isEmpty()) {
-                    earlierVersions.add(node.id());
-                } else {
-                    earlierVersions.remove(node.id());
-                }
-            }
             if (!node.alive()) {
                 reads.remove(node.id());
-            } else if (earlierVersions.contains(node.id())) {
-                reads.remove(node.id());
-                usage.errors().add(missing(node, "it runs an earlier version."));
             } else if (reads.containsKey(node.id())) {
                 awaitRead(node, deadlineNanos, usage);
             }
@@ -69,13 +54,8 @@ final class ClientUsageScraper {
     private void awaitRead(NodeScrape node, long deadlineNanos, Partial<ClientUsage> usage)
             throws InterruptedException {
         try {
-            // Two nodes on one machine may configure the same port.
-            reads
-                    .get(node.id())
-                    .get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
-                    .stream()
-                    .filter(client -> client.node() == node.id())
-                    .forEach(usage.items()::add);
+            var read = reads.get(node.id());
+            usage.items().addAll(read.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException _) {
             usage.errors().add(missing(node, "it did not respond in time."));
             return;

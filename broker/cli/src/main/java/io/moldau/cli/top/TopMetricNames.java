@@ -14,7 +14,6 @@ final class TopMetricNames {
     static final String BYTES_OUT = used("kafka_server_brokertopicmetrics_bytesout_total");
     static final String CONNECTIONS = used("kafka_server_socket_server_metrics_connection_count");
     static final String CPU_SECONDS = used("process_cpu_seconds_total");
-    static final String MEMORY_LIMIT = used("moldau_memory_limit_bytes");
 
     static final String TOPIC_PARTITIONS = used("kafka_topic_partitions");
     static final String LEADER = used("kafka_topic_partition_leader");

@@ -29,6 +29,8 @@ import io.moldau.broker.admin.report.TieringReporter;
 import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
 import io.moldau.broker.admin.resource.ListenerApi;
+import io.moldau.broker.admin.resource.PageAccess;
+import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.AdminSecurity;
@@ -135,7 +137,8 @@ final class AdminApi implements RouteSecurity {
                 dispatcher(),
                 checksPermissions()
                         || node.config().getBoolean(NetworkSettings.ADMIN_REMOTE_INSECURE),
-                node.config().getBoolean(SchemaRegistrySettings.REMOTE_INSECURE));
+                node.config().getBoolean(SchemaRegistrySettings.REMOTE_INSECURE),
+                () -> PageAccess.of(hasAuthorizer(), protectsDiagnostics(), node.config().cluster().admin(), PeerProtectionPlan::isLoopback));
     }
 
     private synchronized ApiDispatcher dispatcher() {

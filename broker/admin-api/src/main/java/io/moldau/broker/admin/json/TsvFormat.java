@@ -30,13 +30,6 @@ public final class TsvFormat<T> {
         String textOf(String value) {
             return ControlCharacters.replace(spellings.getOrDefault(value, value));
         }
-
-        String valueOf(String text) {
-            return spellings.keySet().stream()
-                    .filter(value -> spellings.get(value).equals(text))
-                    .findFirst()
-                    .orElse(text);
-        }
     }
 
     /// @param header the columns, separated by spaces; `column=field` if the names differ
@@ -95,7 +88,7 @@ public final class TsvFormat<T> {
                 : Objects.toString(value, "");
     }
 
-    /// Parses a page of any release: unknown columns are ignored, and missing ones are empty.
+    /// Parses a page without spellings. Unknown columns are ignored, and missing ones are empty.
     ///
     /// @throws InvalidJsonException if a value does not fit its field
     public List<T> read(List<String> lines) {
@@ -118,7 +111,7 @@ public final class TsvFormat<T> {
         for (var column : columns) {
             int index = header.indexOf(column.name());
             if (index >= 0 && index < texts.length) {
-                row.put(column.field(), column.valueOf(texts[index]));
+                row.put(column.field(), texts[index]);
             }
         }
         return row;

@@ -69,14 +69,6 @@ public final class PageFormats {
 
     private PageFormats() {}
 
-    /// Returns true if a Kafka listener's response means that the node's version lacks a page that
-    /// needs no admin endpoint. Without one, earlier versions respond with 503.
-    public static boolean isUnknownPage(int status, String body) {
-        return status == 0
-                || status == 404
-                || (status == 503 && body.contains("admin.listen is none"));
-    }
-
     public static TsvFormat<Denial> denials(boolean legacy) {
         var header =
                 legacy

@@ -1,9 +1,11 @@
 package io.moldau.broker.admin.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.moldau.broker.admin.json.TsvFormat;
 import io.moldau.broker.admin.model.AccessModel.Denial;
+import io.moldau.broker.admin.model.Finding;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.OffsetExpiry;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
@@ -11,7 +13,6 @@ import io.moldau.broker.admin.model.GroupModel.PartitionOffset;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.admin.model.GroupModel.ShareProgress;
-import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
@@ -20,9 +21,14 @@ import org.junit.jupiter.api.Test;
 /// The expected pages have the released columns, with `|` for a tab.
 class PageFormatsTest {
     private static <T> void assertPage(TsvFormat<T> format, List<T> records, String... lines) {
+        var page = assertWritten(format, records, lines);
+        assertThat(format.read(page.lines().toList())).isEqualTo(records);
+    }
+
+    private static <T> String assertWritten(TsvFormat<T> format, List<T> records, String... lines) {
         var page = String.join("\n", lines).replace('|', '\t') + "\n";
         assertThat(format.write(1, records)).isEqualTo(page);
-        assertThat(format.read(page.lines().toList())).isEqualTo(records);
+        return page;
     }
 
     @Test
@@ -30,7 +36,7 @@ class PageFormatsTest {
         var timeout = new RebalanceCause("timed_out", "m", "c", "no heartbeat", "wait");
         var other = new RebalanceCause("other", "", "", "unknown", "");
 
-        assertPage(
+        assertWritten(
                 PageFormats.rebalances(true),
                 List.of(
                         new Rebalance(
@@ -98,13 +104,10 @@ class PageFormatsTest {
 
     @Test
     void readsAPageWithMissingAndUnknownColumns() {
-        var page =
-                "node|partition|role|baseOffset|endOffset|sizeBytes|active|next|reason|color\n2|0|follower|0|5|80|true|kept|new|red";
+        var page = "status|check|message|color\nok|disks|fine|red";
 
-        assertThat(PageFormats.SEGMENTS.read(page.replace('|', '\t').lines().toList()))
-                .containsExactly(
-                        new TopicSegment(
-                                2, 0, false, 0, 5, 80, null, null, null, true, "kept", null, "new",
-                                null));
+        assertThat(PageFormats.CHECKS.read(page.replace('|', '\t').lines().toList()))
+                .extracting(Finding::check, Finding::status, Finding::node, Finding::message)
+                .containsExactly(tuple("disks", Finding.Status.OK, null, "fine"));
     }
 }

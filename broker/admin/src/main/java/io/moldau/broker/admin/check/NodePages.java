@@ -3,7 +3,6 @@ package io.moldau.broker.admin.check;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.route.ApiException;
-import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.io.UncheckedIOException;
@@ -37,9 +36,6 @@ record NodePages(ApiCall call) {
         try {
             var page = PageResponse.parseFrom(response.responseData());
             var body = page.getBody().toStringUtf8();
-            if (PageFormats.isUnknownPage(page.getStatus(), body)) {
-                throw unavailable("Node %s runs a version without this check.".formatted(node));
-            }
             if (page.getStatus() != 200) {
                 throw unavailable("Node %s responded: %s".formatted(node, body.strip()));
             }

@@ -65,6 +65,11 @@ public final class NodeClient {
         this.channels = channels;
     }
 
+    /// Returns a client for which all other nodes are unreachable.
+    public NodeClient thisNodeOnly() {
+        return new NodeClient(local, store, _ -> Optional.empty());
+    }
+
     public int localNodeId() {
         return local.id();
     }

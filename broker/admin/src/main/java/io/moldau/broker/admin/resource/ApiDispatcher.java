@@ -137,7 +137,7 @@ public final class ApiDispatcher implements HttpApi {
     /// Serves a client that a Kafka listener has authenticated. It has no session.
     ///
     /// @throws ApiException for a status other than 200
-    public Download respond(Caller caller, String method, URI target, byte[] body) {
+    public Download respond(Caller caller, String method, URI target, byte[] body, boolean isForThisNodeOnly) {
         requireRestored();
         var byMethod = find(target);
         byMethod.remove("HEAD");
@@ -155,7 +155,8 @@ public final class ApiDispatcher implements HttpApi {
                     ApiError.UNKNOWN_ROUTE,
                     "A Kafka connection has no session: its listener has authenticated it.");
         }
-        return handleAs(caller, route, target, bind(match, target, body, BODY_BYTES_MAX));
+        var nodes = isForThisNodeOnly ? cluster.thisNodeOnly() : cluster;
+        return handleAs(caller, nodes, route, target, bind(match, target, body, BODY_BYTES_MAX));
     }
 
     private void requireRestored() {
@@ -201,7 +202,7 @@ public final class ApiDispatcher implements HttpApi {
         if (isStoredUser) {
             rejectIfRemoved(caller);
         }
-        var response = handleAs(caller, route, exchange.target(), request);
+        var response = handleAs(caller, cluster, route, exchange.target(), request);
         if (isStoredUser && !isChange(route)) {
             rejectIfRemoved(caller);
         }
@@ -222,8 +223,8 @@ public final class ApiDispatcher implements HttpApi {
         }
     }
 
-    private Download handleAs(Caller caller, ApiRoute<?, ?> route, URI target, Object request) {
-        var call = new ApiCall(caller, cluster, cluster.image()); // The body may have taken long.
+    private Download handleAs(Caller caller, NodeClient nodes, ApiRoute<?, ?> route, URI target, Object request) {
+        var call = new ApiCall(caller, nodes, cluster.image()); // The body may have taken long.
         authorize(call, route, request);
         Object response;
         try {

@@ -14,6 +14,7 @@ import io.moldau.proto.admin.PageResponse;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.Map;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
@@ -24,9 +25,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param servesRemoteAnonymous whether an anonymous client on another machine may use the API
 /// @param hasOpenRegistry whether such a client may use the routes of the schema registry
+/// @param pages which other routes such a client may use
 @NullMarked
 public record ListenerApi(
-        ApiDispatcher dispatcher, boolean servesRemoteAnonymous, boolean hasOpenRegistry) {
+        ApiDispatcher dispatcher, boolean servesRemoteAnonymous, boolean hasOpenRegistry, Supplier<PageAccess> pages) {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerApi.class);
     private static final List<ApiRoute<?, ?>> REGISTRY_ROUTES =
             List.of(
@@ -61,14 +63,21 @@ public record ListenerApi(
         if (!servesRemoteAnonymous
                 && caller.isAnonymous()
                 && !caller.address().getAddress().isLoopbackAddress()
-                && !(hasOpenRegistry && isForRegistry(target))) {
+                && !(hasOpenRegistry && isForRegistry(target))
+                && !isForDataOfPage(caller, request, target)) {
             throw new ApiException(
                     403,
                     ApiError.LOCAL_ONLY,
                     "This node has no authorizer, so it serves the admin API to no anonymous client on another machine. Use a listener with authentication. For development, as in a container, set admin.remote.insecure=true.");
         }
         return dispatcher.respond(
-                caller, request.getMethod(), target, request.getBody().toByteArray());
+                caller, request.getMethod(), target, request.getBody().toByteArray(), request.getThisNodeOnly());
+    }
+
+    private boolean isForDataOfPage(Caller caller, PageRequest request, URI target) {
+        var match = ApiDispatcher.find(target).get(request.getMethod());
+        return match != null
+                && pages.get().allows(match.route(), caller.address().getAddress(), request.getThisNodeOnly());
     }
 
     private static boolean isForRegistry(URI target) {
