@@ -74,7 +74,8 @@ public final class RepetitionLimiter {
         return SHARED.event(logger, Level.INFO, message, 0, WITHOUT_SUBJECT);
     }
 
-    public static LoggingEventBuilder atInfo(Logger logger, String message, @Nullable Object subject) {
+    public static LoggingEventBuilder atInfo(
+            Logger logger, String message, @Nullable Object subject) {
         return SHARED.event(logger, Level.INFO, message, subject);
     }
 
@@ -82,7 +83,8 @@ public final class RepetitionLimiter {
         return SHARED.event(logger, Level.WARN, message, 0, WITHOUT_SUBJECT);
     }
 
-    public static LoggingEventBuilder atWarn(Logger logger, String message, @Nullable Object subject) {
+    public static LoggingEventBuilder atWarn(
+            Logger logger, String message, @Nullable Object subject) {
         return SHARED.event(logger, Level.WARN, message, subject);
     }
 
@@ -90,7 +92,8 @@ public final class RepetitionLimiter {
         return SHARED.event(logger, Level.ERROR, message, 0, WITHOUT_SUBJECT);
     }
 
-    public static LoggingEventBuilder atError(Logger logger, String message, @Nullable Object subject) {
+    public static LoggingEventBuilder atError(
+            Logger logger, String message, @Nullable Object subject) {
         return SHARED.event(logger, Level.ERROR, message, subject);
     }
 
@@ -105,7 +108,7 @@ public final class RepetitionLimiter {
 
     private synchronized LoggingEventBuilder event(
             Logger logger, Level level, String message, int subjectHash, Rate rate) {
-        int site = (logger.getName().hashCode() * 31 + message.hashCode()) * 31 + level.ordinal();
+        int site = (logger.getName().hashCode() * 31 + message.hashCode()) * 31 + level.toInt();
         // The lowest bit distinguishes a subject's key from that of all subjects.
         long allSubjects = (long) site << 33;
         long subject = allSubjects | Integer.toUnsignedLong(subjectHash) << 1 | 1;

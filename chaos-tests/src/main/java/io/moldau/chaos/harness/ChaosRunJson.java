@@ -113,7 +113,9 @@ final class ChaosRunJson {
 
     private static Map<String, Long> countByKind(List<FaultSpan> faults) {
         return faults.stream()
-                .collect(Collectors.groupingBy(FaultSpan::kind, TreeMap::new, Collectors.counting()));
+                .collect(
+                        Collectors.groupingBy(
+                                FaultSpan::kind, TreeMap::new, Collectors.counting()));
     }
 
     private static BigDecimal seconds(long nanos) {

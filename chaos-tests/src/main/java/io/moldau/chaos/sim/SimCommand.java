@@ -97,8 +97,7 @@ public final class SimCommand implements Callable<Integer> {
         @Override
         public SimFault convert(String name) {
             return Stream.of(SimFault.values())
-                    .filter(fault ->
-                            name.equalsIgnoreCase(fault.name()))
+                    .filter(fault -> name.equalsIgnoreCase(fault.name()))
                     .findFirst()
                     .orElseThrow(() ->
                             new TypeConversionException(

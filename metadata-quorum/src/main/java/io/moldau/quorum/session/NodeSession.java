@@ -350,7 +350,10 @@ public final class NodeSession implements AutoCloseable {
                     scheduleRegister();
             case Outcome.Rejected(_, var message) -> onRejected.accept(message);
             case null, default -> {
-                RepetitionLimiter.atInfo(LOGGER, "node registration failed; retrying", String.valueOf(failure))
+                RepetitionLimiter.atInfo(
+                                LOGGER,
+                                "node registration failed; retrying",
+                                String.valueOf(failure))
                         .addKeyValue(
                                 "reason",
                                 failure == null ? outcome : FailureCauses.describe(failure))

@@ -394,7 +394,10 @@ public final class QuorumController implements SessionHost, AutoCloseable {
                 }
             }
             case ControllerEffect.TransferLeadership() -> {
-                RepetitionLimiter.atWarn(LOGGER, "this node is too slow to be the controller; transferring the quorum's leadership", "slow controller")
+                RepetitionLimiter.atWarn(
+                                LOGGER,
+                                "this node is too slow to be the controller; transferring the quorum's leadership",
+                                "slow controller")
                         .log();
                 var _ = quorum.transferLeadership();
             }

@@ -108,7 +108,10 @@ final class FrameWriter {
             listener.onSynced(clock.monotonicNanos() - startNanos, bytes);
         } catch (UncheckedIOException e) {
             framed.forEach(JournalEntry::fail);
-            RepetitionLimiter.atWarn(LOGGER, "failed to write the journal; the logs sync in place", e.getMessage())
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "failed to write the journal; the logs sync in place",
+                            e.getMessage())
                     .setCause(e)
                     .log();
         } finally {

@@ -266,7 +266,10 @@ final class JournalFiles {
     }
 
     private void logFailure(UncheckedIOException cause, String message) {
-        RepetitionLimiter.atWarn(LOGGER, message, root).addKeyValue("directory", root).setCause(cause).log();
+        RepetitionLimiter.atWarn(LOGGER, message, root)
+                .addKeyValue("directory", root)
+                .setCause(cause)
+                .log();
     }
 
     /// Closes the files, and returns them with the oldest frames first.

@@ -154,7 +154,9 @@ public final class HttpServer implements AutoCloseable {
             @Nullable SSLEngine engine,
             @Nullable Throwable failure) {
         if (engine == null) {
-            RepetitionLimiter.atWarn(LOGGER, "closing the connection: the SSL engine factory returned no engine")
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "closing the connection: the SSL engine factory returned no engine")
                     .addKeyValue("client", channel.remoteAddress())
                     .setCause(failure)
                     .log();

@@ -294,7 +294,7 @@ class AdminServerTest {
                                 "7",
                                 "800",
                                 "90",
-                                "idle 0.90\tidle 0.90",
+                                "idle 0.90",
                                 "250"));
     }
 

@@ -90,16 +90,15 @@ final class CheckClusterCommand extends AdminCommand {
         for (int node :
                 admin.describeCluster().nodes().get().stream().map(Node::id).sorted().toList()) {
             try {
-                return PageFormats.CHECKS.read(pages.read(node, PageFormats.CHECKS_PATH).lines().toList());
+                return PageFormats.CHECKS.read(
+                        pages.read(node, PageFormats.CHECKS_PATH).lines().toList());
             } catch (CliException unavailable) {
                 reasons.add(unavailable.getMessage());
             }
         }
-        var message =
-                reasons.isEmpty()
-                        ? "No broker is running."
-                        : String.join(" ", reasons);
-        var remedy = "Repeat the check as a user with Describe and DescribeConfigs on the cluster, from a machine that reaches the brokers.";
+        var message = reasons.isEmpty() ? "No broker is running." : String.join(" ", reasons);
+        var remedy =
+                "Repeat the check as a user with Describe and DescribeConfigs on the cluster, from a machine that reaches the brokers.";
         return Stream.of(Check.values()).map(check -> check.unchecked(message, remedy)).toList();
     }
 

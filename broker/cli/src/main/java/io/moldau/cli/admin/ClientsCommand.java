@@ -81,9 +81,7 @@ public final class ClientsCommand extends DiagnosticsCommand {
         if (asJson() || rows.stream().anyMatch(row -> row.clientMetrics() != null)) {
             table.column("clientMetrics", row -> nullIfEmpty(row.clientMetrics()));
         }
-        print(
-                table.build(),
-                "No clients are connected.");
+        print(table.build(), "No clients are connected.");
     }
 
     private static boolean isThrottled(Client client) {

@@ -112,8 +112,7 @@ public final class ClusterCommand extends CommandGroup {
         @Override
         protected void run(Admin admin) throws Exception {
             var quorum = admin.describeMetadataQuorum().quorumInfo().get();
-            var table =
-                    new Table("node", "role", "term", "logEndOffset", "lag", "lastCaughtUpMs");
+            var table = new Table("node", "role", "term", "logEndOffset", "lag", "lastCaughtUpMs");
             for (var voter : quorum.voters()) {
                 var role = voter.replicaId() == quorum.leaderId() ? "leader" : "voter";
                 row(table, quorum, voter, role);

@@ -52,8 +52,7 @@ final class GroupHistoryCommand extends DiagnosticsCommand {
     /// Shows how far the group has advanced since each entry, which helps to choose one.
     private static Table topics(
             GroupOffsetHistory history, Map<TopicPartition, OffsetAndMetadata> current) {
-        var table =
-                new Table("resetTarget", "topic", "partitions", "consumedSince");
+        var table = new Table("resetTarget", "topic", "partitions", "consumedSince");
         history.entries()
                 .forEach((atMs, offsets) -> {
                     var counts = new TreeMap<String, Integer>();

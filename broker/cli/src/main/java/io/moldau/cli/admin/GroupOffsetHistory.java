@@ -39,7 +39,9 @@ record GroupOffsetHistory(SortedMap<Long, SortedMap<TopicPartition, Long>> entri
     /// select a history entry.
     static OptionalLong timestampOf(String resetTarget, Consumer<String> notices) {
         return resetTarget.startsWith(TARGET_PREFIX)
-                ? OptionalLong.of(OffsetArguments.timestamp(resetTarget.substring(TARGET_PREFIX.length()), notices))
+                ? OptionalLong.of(
+                        OffsetArguments.timestamp(
+                                resetTarget.substring(TARGET_PREFIX.length()), notices))
                 : OptionalLong.empty();
     }
 }

@@ -35,8 +35,7 @@ final class UpgradeCommand extends CommandGroup {
                     NodeSyncTimes.read(
                             new ListenerPages(admin, client().properties(Map.of())),
                             levels.responding());
-            var table =
-                    new Table("node", "supportedLevel", "finalizedLevel", "syncMs");
+            var table = new Table("node", "supportedLevel", "finalizedLevel", "syncMs");
             levels.supported()
                     .forEach((node, level) ->
                             table.row(

@@ -185,9 +185,15 @@ final class AdminApiClient {
         return endpoints;
     }
 
-    private byte[] sendToListener(Node node, String method, String target, boolean isForThisNodeOnly)
+    private byte[] sendToListener(
+            Node node, String method, String target, boolean isForThisNodeOnly)
             throws RejectedException {
-        var request = PageRequest.newBuilder().setMethod(method).setTarget(target).setThisNodeOnly(isForThisNodeOnly).build();
+        var request =
+                PageRequest.newBuilder()
+                        .setMethod(method)
+                        .setTarget(target)
+                        .setThisNodeOnly(isForThisNodeOnly)
+                        .build();
         var response =
                 listeners
                         .callApi(node, request)

@@ -89,19 +89,20 @@ public final class Diagnostics {
     /// @param nodes the nodes whose segments are needed; those of others may be included
     public Partial<TopicSegment> segments(
             String topic, boolean withFollowers, Collection<Node> nodes) throws Exception {
-        return fromEach(ApiRoutes.SEGMENTS, page -> new SegmentsRequest(topic, withFollowers, page), () -> nodes);
+        return fromEach(
+                ApiRoutes.SEGMENTS,
+                page -> new SegmentsRequest(topic, withFollowers, page),
+                () -> nodes);
     }
 
     /// Returns no items unless the topic is tiered.
     public List<PartitionTiers> tiers(String topic) throws Exception {
-        return orFail(
-                        () -> api.list(ApiRoutes.TIERS, page -> new TopicListRequest(topic, page)))
+        return orFail(() -> api.list(ApiRoutes.TIERS, page -> new TopicListRequest(topic, page)))
                 .items();
     }
 
     public Page<TopicStray> strays(String topic) throws Exception {
-        return orFail(
-                () -> api.list(ApiRoutes.STRAYS, page -> new TopicListRequest(topic, page)));
+        return orFail(() -> api.list(ApiRoutes.STRAYS, page -> new TopicListRequest(topic, page)));
     }
 
     public StrayRecordPage strayRecords(StrayRecordsRequest request) throws Exception {
@@ -162,7 +163,9 @@ public final class Diagnostics {
         var request = new NodeRequest(node.id());
         var direct = tryNode(() -> api.callNode(node, ApiRoutes.NODE_METRICS, request).text());
         Callable<String> fromApi = () -> api.call(ApiRoutes.NODE_METRICS, request).text();
-        return (direct.isPresent() ? direct.get() : metricsWithoutListener(node, fromApi)).lines().toList();
+        return (direct.isPresent() ? direct.get() : metricsWithoutListener(node, fromApi))
+                .lines()
+                .toList();
     }
 
     /// Prefers the node's own endpoint to the API, because it depends on no other node.
@@ -210,7 +213,8 @@ public final class Diagnostics {
 
     /// Returns the clients that use the most of a node's thread time and memory.
     public List<ClientUsage> clientUsage(Node node) throws Exception {
-        Function<PageQuery, ClientUsageRequest> request = page -> new ClientUsageRequest(node.id(), page);
+        Function<PageQuery, ClientUsageRequest> request =
+                page -> new ClientUsageRequest(node.id(), page);
         var direct = tryNode(() -> api.listNode(node, ApiRoutes.CLIENT_USAGE, request));
         if (direct.isPresent()) {
             return direct.get();
@@ -265,7 +269,9 @@ public final class Diagnostics {
     /// Returns the items of all nodes. If no node serves them to this client, each node may still
     /// serve its own.
     private <Q, T> Partial<T> fromEach(
-            ApiRoute<Q, Page<T>> route, Function<PageQuery, Q> request, Callable<Collection<Node>> nodes)
+            ApiRoute<Q, Page<T>> route,
+            Function<PageQuery, Q> request,
+            Callable<Collection<Node>> nodes)
             throws Exception {
         var result = new Partial<T>(new ArrayList<>(), new LinkedHashSet<>());
         try {
@@ -278,7 +284,10 @@ public final class Diagnostics {
                 try {
                     result.items().addAll(api.listNode(node, route, request));
                 } catch (CliException | AdminApiClient.RejectedException failure) {
-                    result.errors().add("Node %s is not shown. %s".formatted(node.id(), failure.getMessage()));
+                    result.errors()
+                            .add(
+                                    "Node %s is not shown. %s"
+                                            .formatted(node.id(), failure.getMessage()));
                 }
             }
             if (result.errors().size() == asked.size()) {

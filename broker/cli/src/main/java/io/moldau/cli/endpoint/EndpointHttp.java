@@ -33,7 +33,11 @@ final class EndpointHttp {
     /// @param clusterId the cluster that handled a request of the admin API
     /// @param requiresLogin whether a page has rejected the client for lack of a valid login
     record Response(
-            int status, boolean isJson, @Nullable String clusterId, boolean requiresLogin, String body) {}
+            int status,
+            boolean isJson,
+            @Nullable String clusterId,
+            boolean requiresLogin,
+            String body) {}
 
     EndpointHttp(Properties clientProperties) {
         settings = AdminClientConfig.configDef().parse(clientProperties);

@@ -31,7 +31,11 @@ public class ListenerPages {
 
     /// @throws CliException if the node is unreachable or rejects the request
     public String read(int nodeId, String target) {
-        var page = send(nodeId, () -> addressOf(nodeId), PageRequest.newBuilder().setTarget(target).build());
+        var page =
+                send(
+                        nodeId,
+                        () -> addressOf(nodeId),
+                        PageRequest.newBuilder().setTarget(target).build());
         hasResponded = true;
         var body = page.getBody().toStringUtf8();
         if (page.getStatus() != 200) {

@@ -98,7 +98,9 @@ public final class TopSnapshot {
         var object = new LinkedHashMap<String, Object>();
         object.put("problems", problems);
         tables.forEach((section, table) ->
-                object.put(section.jsonField(), table.sorted(table.defaultSortColumn(), false).asObjects()));
+                object.put(
+                        section.jsonField(),
+                        table.sorted(table.defaultSortColumn(), false).asObjects()));
         return object;
     }
 }

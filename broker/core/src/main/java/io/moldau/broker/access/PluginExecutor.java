@@ -55,7 +55,8 @@ public final class PluginExecutor implements AutoCloseable {
     }
 
     private void logFailure(Throwable cause) {
-        RepetitionLimiter.atError(LOGGER, "plug-in call failed", setting + cause.getClass().getName())
+        RepetitionLimiter.atError(
+                        LOGGER, "plug-in call failed", setting + cause.getClass().getName())
                 .addKeyValue("setting", setting)
                 .addKeyValue("timeoutMs", timeoutMs)
                 .setCause(cause)

@@ -257,7 +257,10 @@ public final class MetadataMemory {
     private Outcome.Rejected reject(Bound bound, long addedBytes) {
         var setting = LimitSettings.MAX_METADATA_BYTES_PER_NODE.name();
         var node = bound.node();
-        ResourceLimit.logRejection("rejected request: the memory for metadata is full", setting, node.metadataLimitBytes())
+        ResourceLimit.logRejection(
+                        "rejected request: the memory for metadata is full",
+                        setting,
+                        node.metadataLimitBytes())
                 .addKeyValue("nodeId", node.nodeId())
                 .log();
         return new Outcome.Rejected(

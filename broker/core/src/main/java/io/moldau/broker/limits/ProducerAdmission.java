@@ -54,7 +54,10 @@ public final class ProducerAdmission implements ProducerMemory.Admission {
 
     private static String reject(NodeMemory memory, TopicPartition partition, int knownProducers) {
         var setting = LimitSettings.MAX_PRODUCER_STATE_BYTES_PER_NODE.name();
-        ResourceLimit.logRejection("rejected a new producer id: the memory for producer state is full", setting, memory.producerLimitBytes())
+        ResourceLimit.logRejection(
+                        "rejected a new producer id: the memory for producer state is full",
+                        setting,
+                        memory.producerLimitBytes())
                 .addKeyValue("nodeId", memory.nodeId())
                 .addKeyValue("partition", partition)
                 .log();

@@ -44,9 +44,15 @@ final class RepetitionFilter {
         boolean isAdmitted =
                 isLibrary(event.logger())
                         ? limiter.tryAcquire(
-                                similar, LIBRARY_SIMILAR, RepetitionKeys.ofLogger(event), LIBRARY_LOGGER)
+                                similar,
+                                LIBRARY_SIMILAR,
+                                RepetitionKeys.ofLogger(event),
+                                LIBRARY_LOGGER)
                         : limiter.tryAcquire(
-                                RepetitionKeys.ofIdentical(event, text), IDENTICAL, similar, SIMILAR);
+                                RepetitionKeys.ofIdentical(event, text),
+                                IDENTICAL,
+                                similar,
+                                SIMILAR);
         if (isAdmitted) {
             return true;
         }

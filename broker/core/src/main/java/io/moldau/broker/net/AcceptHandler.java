@@ -73,7 +73,9 @@ final class AcceptHandler extends ChannelInboundHandlerAdapter {
     /// Closes the connection after a delay, without a response. A client that is rejected
     /// immediately would reconnect immediately.
     private void closeAfterDelay(ChannelHandlerContext ctx, Channel client, long throttleMs) {
-        RepetitionLimiter.atWarn(LOGGER, "rejected a connection: its IP address exceeds connection_creation_rate")
+        RepetitionLimiter.atWarn(
+                        LOGGER,
+                        "rejected a connection: its IP address exceeds connection_creation_rate")
                 .addKeyValue("client", client.remoteAddress())
                 .log();
         if (delayedCloses >= DELAYED_CLOSES_MAX) {

@@ -68,7 +68,9 @@ final class ConnectionMonitor {
             var request = connection.oldestRequest();
             if (request != null && request.becomesOverdue(deadlineNanos)) {
                 count++;
-                RepetitionLimiter.atWarn(LOGGER, "a request is overdue: the node is overloaded, was paused or waits for a disk")
+                RepetitionLimiter.atWarn(
+                                LOGGER,
+                                "a request is overdue: the node is overloaded, was paused or waits for a disk")
                         .addKeyValue("api", request.context.apiKey())
                         .addKeyValue("client", request.context.connection().clientAddress())
                         .addKeyValue("clientId", request.context.clientId())

@@ -171,7 +171,9 @@ final class ConnectionQuotas {
                         updateAccepting(); // Another thread may just have seen the old value.
                     });
             if (mustPauseAccepting() && !throttled) {
-                RepetitionLimiter.atWarn(LOGGER, "stopped accepting connections until some close: reached"
+                RepetitionLimiter.atWarn(
+                                LOGGER,
+                                "stopped accepting connections until some close: reached"
                                         + " max.connections or the file descriptor limit")
                         .addKeyValue("connections", total.get())
                         .log();
@@ -193,7 +195,8 @@ final class ConnectionQuotas {
             return true;
         }
         byAddress.computeIfPresent(address, (_, n) -> n > 1 ? n - 1 : null);
-        RepetitionLimiter.atWarn(LOGGER, "rejected a connection: too many connections from its IP address")
+        RepetitionLimiter.atWarn(
+                        LOGGER, "rejected a connection: too many connections from its IP address")
                 .addKeyValue("address", address.getHostAddress())
                 .addKeyValue("max", max)
                 .log();

@@ -129,7 +129,9 @@ final class ConnectionShutdown {
     ///
     /// @param sendsResponse whether the request in flight still gets its response
     void revoke(boolean sendsResponse) {
-        RepetitionLimiter.atInfo(LOGGER, "closing the connection: its credential was removed or changed, or has expired")
+        RepetitionLimiter.atInfo(
+                        LOGGER,
+                        "closing the connection: its credential was removed or changed, or has expired")
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .addKeyValue("listener", connection.listener())
                 .addKeyValue("principal", connection.principal())
@@ -168,7 +170,9 @@ final class ConnectionShutdown {
         if (frames.hasPartialFrame()
                 && gate.isOpenFor(idleMsMax)
                 && idleTracker.idleMs() >= idleMsMax) {
-            RepetitionLimiter.atWarn(LOGGER, "closing the connection: its incomplete request holds memory that other"
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "closing the connection: its incomplete request holds memory that other"
                                     + " connections are waiting for")
                     .addKeyValue("client", ctx.channel().remoteAddress())
                     .addKeyValue("idleMs", idleTracker.idleMs())
@@ -179,7 +183,9 @@ final class ConnectionShutdown {
 
     /// Closes the connection because it has held `bytes` of scarce memory without progress.
     void closeForMemory(long bytes) {
-        RepetitionLimiter.atWarn(LOGGER, "closing the connection: it has received nothing for a long time, and its"
+        RepetitionLimiter.atWarn(
+                        LOGGER,
+                        "closing the connection: it has received nothing for a long time, and its"
                                 + " responses hold memory that other connections need")
                 .addKeyValue("client", ctx.channel().remoteAddress())
                 .addKeyValue("heldBytes", bytes)

@@ -68,7 +68,10 @@ final class TlsEvents extends ChannelInboundHandlerAdapter {
         if (ctx.channel().isOpen() && !disconnected) {
             var client = ctx.channel().remoteAddress();
             var reason = reason(cause);
-            RepetitionLimiter.atWarn(LOGGER, "closing the connection: TLS handshake or decryption failed", host(client) + listener + reason)
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "closing the connection: TLS handshake or decryption failed",
+                            host(client) + listener + reason)
                     .addKeyValue("client", client)
                     .addKeyValue("listener", listener)
                     .addKeyValue("reason", reason)

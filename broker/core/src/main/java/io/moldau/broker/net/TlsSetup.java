@@ -56,7 +56,9 @@ final class TlsSetup extends ChannelInboundHandlerAdapter {
 
     private void onEngine(@Nullable SSLEngine engine, @Nullable Throwable failure) {
         if (engine == null) {
-            RepetitionLimiter.atWarn(LOGGER, "closing the connection: the SSL engine factory returned no engine")
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "closing the connection: the SSL engine factory returned no engine")
                     .addKeyValue("client", channel.remoteAddress())
                     .addKeyValue("listener", handler.listener())
                     .setCause(failure)

@@ -217,7 +217,10 @@ public final class ReplicationService implements AutoCloseable {
             var _ =
                     metadata.submit(command)
                             .exceptionally(failure -> {
-                                RepetitionLimiter.atInfo(LOGGER, "request to leave the ISR failed; will retry", failure.toString())
+                                RepetitionLimiter.atInfo(
+                                                LOGGER,
+                                                "request to leave the ISR failed; will retry",
+                                                failure.toString())
                                         .addKeyValue("reason", FailureCauses.describe(failure))
                                         .log();
                                 return null;

@@ -46,7 +46,8 @@ public record RestartFiles(Disk disk, Path directory, Executor writer) {
             }
             return true;
         } catch (UncheckedIOException e) {
-            RepetitionLimiter.atWarn(LOGGER, "failed to write a file for the elections after a crash", name)
+            RepetitionLimiter.atWarn(
+                            LOGGER, "failed to write a file for the elections after a crash", name)
                     .addKeyValue("file", file)
                     .addKeyValue("reason", e.getMessage())
                     .log();

@@ -140,7 +140,8 @@ final class FollowerRequestDispatcher implements LeaderPartition {
             follower.reject(Errors.KAFKA_STORAGE_ERROR, leader.leaderEpoch());
             logHandle.handleQueryFailure(e);
         } catch (RuntimeException | Error e) {
-            RepetitionLimiter.atError(LOGGER, "failed to send records to a follower", e.getClass().getName())
+            RepetitionLimiter.atError(
+                            LOGGER, "failed to send records to a follower", e.getClass().getName())
                     .addKeyValue("partition", context)
                     .setCause(e)
                     .log();

@@ -227,7 +227,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
 
     @Override
     public void onUpdateFailed(LeaderStream from, int updateHandle, RuntimeException cause) {
-        RepetitionLimiter.atError(LOGGER, "failed to append records from the leader", context.toString())
+        RepetitionLimiter.atError(
+                        LOGGER, "failed to append records from the leader", context.toString())
                 .addKeyValue("partition", context)
                 .setCause(cause)
                 .log();
@@ -515,7 +516,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
     /// copy is corrupt.
     private void onInvalidRecords(AppendResult.Rejected rejected, long endBefore) {
         long end = logHandle.log().logEndOffset();
-        RepetitionLimiter.atWarn(LOGGER, "rejected invalid records from the leader", context.toString())
+        RepetitionLimiter.atWarn(
+                        LOGGER, "rejected invalid records from the leader", context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("leader", leaderId)
                 .addKeyValue("offset", end)
@@ -535,7 +537,8 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
             owner.onDiskFull();
             return;
         }
-        RepetitionLimiter.atWarn(LOGGER, "failed to append records from the leader", context.toString())
+        RepetitionLimiter.atWarn(
+                        LOGGER, "failed to append records from the leader", context.toString())
                 .addKeyValue("partition", context)
                 .setCause(cause)
                 .log();

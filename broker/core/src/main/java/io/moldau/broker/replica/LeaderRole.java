@@ -199,7 +199,10 @@ final class LeaderRole implements ReplicaRole {
             logHandle.onCorruption(corruption, false);
             return;
         }
-        RepetitionLimiter.atWarn(LOGGER, "follower rejected records that are intact on the leader", context.toString())
+        RepetitionLimiter.atWarn(
+                        LOGGER,
+                        "follower rejected records that are intact on the leader",
+                        context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("offset", offset)
@@ -526,7 +529,10 @@ final class LeaderRole implements ReplicaRole {
         if (!isReplicaMissing && follower.nextOffset() >= stateMachine.highWatermark()) {
             return true;
         }
-        RepetitionLimiter.atWarn(LOGGER, "follower waits at corrupt records that no available replica has intact; start the other replicas, or accept the loss with unclean.leader.election.enable=true on the topic", context.toString())
+        RepetitionLimiter.atWarn(
+                        LOGGER,
+                        "follower waits at corrupt records that no available replica has intact; start the other replicas, or accept the loss with unclean.leader.election.enable=true on the topic",
+                        context.toString())
                 .addKeyValue("partition", context)
                 .addKeyValue("follower", follower.nodeId())
                 .addKeyValue("offset", follower.nextOffset())

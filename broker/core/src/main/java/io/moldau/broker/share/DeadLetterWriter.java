@@ -199,7 +199,10 @@ final class DeadLetterWriter {
             return null;
         }
         if (isTooLarge(scan)) {
-            RepetitionLimiter.atWarn(LOGGER, "dead letters have no copy of their records: the batch exceeds 1/32 of the heap", key.groupId())
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "dead letters have no copy of their records: the batch exceeds 1/32 of the heap",
+                            key.groupId())
                     .addKeyValue("group", key.groupId())
                     .addKeyValue("partition", partition)
                     .addKeyValue("offset", first)
@@ -243,7 +246,8 @@ final class DeadLetterWriter {
         lastError = reason;
         long backoffMs = backoff.nextDelayMs();
         if (backoffMs == MAX_BACKOFF_MS) {
-            RepetitionLimiter.atWarn(LOGGER, "failed to write dead letters; retrying", key.groupId())
+            RepetitionLimiter.atWarn(
+                            LOGGER, "failed to write dead letters; retrying", key.groupId())
                     .addKeyValue("group", key.groupId())
                     .addKeyValue("partition", partition)
                     .addKeyValue("reason", reason)

@@ -227,7 +227,10 @@ public final class ImportLoader {
             try {
                 return store.submit(new ImportFromKafka(command)).get();
             } catch (ExecutionException e) {
-                RepetitionLimiter.atInfo(LOGGER, "import step not committed; retrying", e.getCause().toString())
+                RepetitionLimiter.atInfo(
+                                LOGGER,
+                                "import step not committed; retrying",
+                                e.getCause().toString())
                         .addKeyValue("reason", e.getCause().getMessage())
                         .log();
                 pause();

@@ -67,7 +67,12 @@ final class AuditWriter {
         if (unreportedDrops++ == 0) {
             // The writer's thread may hang, and the node's log may be on the same disk.
             Thread.startVirtualThread(() ->
-                    drops.event(LOGGER, Level.ERROR, "dropping audit log lines: they cannot be written in time; check the disk of audit.log.file", destination).log());
+                    drops.event(
+                                    LOGGER,
+                                    Level.ERROR,
+                                    "dropping audit log lines: they cannot be written in time; check the disk of audit.log.file",
+                                    destination)
+                            .log());
         }
     }
 
@@ -147,7 +152,11 @@ final class AuditWriter {
             if (outage == null) {
                 outage = new RepetitionLimiter(Clock.system());
             }
-            outage.event(LOGGER, Level.ERROR, "failed to write the audit log; retrying. Check the disk and the permissions of audit.log.file", destination)
+            outage.event(
+                            LOGGER,
+                            Level.ERROR,
+                            "failed to write the audit log; retrying. Check the disk and the permissions of audit.log.file",
+                            destination)
                     .addKeyValue("reason", failure)
                     .log();
             return false;

@@ -23,7 +23,11 @@ public final class NodeLogAuditor implements Auditor {
         var host = AuditFormat.host(actor);
         switch (actor.channel()) {
             case KAFKA ->
-                    failures.event(LOGGER, Level.WARN, "authentication failed", host + actor.listener() + failure.reason())
+                    failures.event(
+                                    LOGGER,
+                                    Level.WARN,
+                                    "authentication failed",
+                                    host + actor.listener() + failure.reason())
                             .addKeyValue("client", actor.address())
                             .addKeyValue("listener", actor.listener())
                             .addKeyValue("reason", failure.reason())

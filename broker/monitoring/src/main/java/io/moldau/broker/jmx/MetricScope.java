@@ -231,7 +231,10 @@ final class MetricScope implements AutoCloseable {
             }
         }
         if (items.size() > itemsMax) {
-            RepetitionLimiter.atWarn(LOGGER, "omitting MBeans to save memory; a larger heap raises the limit", kind)
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "omitting MBeans to save memory; a larger heap raises the limit",
+                            kind)
                     .addKeyValue("kind", kind)
                     .addKeyValue("exported", itemsMax)
                     .addKeyValue("count", items.size())

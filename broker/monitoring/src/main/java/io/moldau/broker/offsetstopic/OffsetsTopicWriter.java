@@ -124,7 +124,10 @@ public final class OffsetsTopicWriter implements OffsetsTopicCopy, AutoCloseable
                 LOGGER.atDebug().setCause(e).log("update of __consumer_offsets was interrupted");
             } catch (RuntimeException e) {
                 active.onFailure();
-                RepetitionLimiter.atWarn(LOGGER, "cannot update __consumer_offsets; its readers get errors until a retry succeeds, and groups are not affected", e.getClass().getName())
+                RepetitionLimiter.atWarn(
+                                LOGGER,
+                                "cannot update __consumer_offsets; its readers get errors until a retry succeeds, and groups are not affected",
+                                e.getClass().getName())
                         .addKeyValue("partition", partition.name())
                         .addKeyValue("reason", e.toString())
                         .log();

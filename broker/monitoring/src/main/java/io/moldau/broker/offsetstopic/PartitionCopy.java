@@ -104,7 +104,10 @@ final class PartitionCopy {
                     group.writeTombstones(out);
                 }
             } catch (IllegalArgumentException e) {
-                RepetitionLimiter.atWarn(LOGGER, "a group is incomplete in __consumer_offsets; the group itself is not affected", "group")
+                RepetitionLimiter.atWarn(
+                                LOGGER,
+                                "a group is incomplete in __consumer_offsets; the group itself is not affected",
+                                "group")
                         .addKeyValue("group", id)
                         .addKeyValue("reason", e.getMessage())
                         .log();

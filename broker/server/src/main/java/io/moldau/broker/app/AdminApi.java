@@ -30,7 +30,6 @@ import io.moldau.broker.admin.report.TopicReporter;
 import io.moldau.broker.admin.resource.ApiDispatcher;
 import io.moldau.broker.admin.resource.ListenerApi;
 import io.moldau.broker.admin.resource.PageAccess;
-import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.config.AdminSecurity;
@@ -38,6 +37,7 @@ import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.SchemaRegistrySettings;
+import io.moldau.broker.internode.PeerProtectionPlan;
 import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.partition.GroupLagCalculator;
 import io.moldau.broker.traffic.TrafficHistory;
@@ -138,7 +138,12 @@ final class AdminApi implements RouteSecurity {
                 checksPermissions()
                         || node.config().getBoolean(NetworkSettings.ADMIN_REMOTE_INSECURE),
                 node.config().getBoolean(SchemaRegistrySettings.REMOTE_INSECURE),
-                () -> PageAccess.of(hasAuthorizer(), protectsDiagnostics(), node.config().cluster().admin(), PeerProtectionPlan::isLoopback));
+                () ->
+                        PageAccess.of(
+                                hasAuthorizer(),
+                                protectsDiagnostics(),
+                                node.config().cluster().admin(),
+                                PeerProtectionPlan::isLoopback));
     }
 
     private synchronized ApiDispatcher dispatcher() {

@@ -104,7 +104,9 @@ final class StalledDiskHandler {
 
     private static void log(DataDir directory, boolean isBlocked, long stalledMs) {
         if (isBlocked) {
-            RepetitionLimiter.atError(LOGGER, "data directory does not respond: its partitions are unavailable on this node; check its disk")
+            RepetitionLimiter.atError(
+                            LOGGER,
+                            "data directory does not respond: its partitions are unavailable on this node; check its disk")
                     .addKeyValue("directory", directory)
                     .addKeyValue("ms", stalledMs)
                     .log();

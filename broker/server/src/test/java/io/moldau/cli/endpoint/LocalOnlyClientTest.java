@@ -2,7 +2,6 @@ package io.moldau.cli.endpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.moldau.broker.admin.cluster.Caller;
@@ -26,6 +25,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.AfterAll;
@@ -35,8 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/// The commands' data for an anonymous client that is not on loopback, in a cluster with logins
-/// and without an authorizer.
+/// The commands' data for an anonymous client that is not on loopback, in a cluster with logins and
+/// without an authorizer.
 class LocalOnlyClientTest {
     private static final InetAddress OTHER_MACHINE = InetAddress.ofLiteral("203.0.113.1");
 
@@ -52,6 +52,11 @@ class LocalOnlyClientTest {
         nodes = TestNodes.withApi(directory, 2, settings);
         admin = nodes.clients().admin();
         nodes.clients().createTopic(new NewTopic("orders", Map.of(0, List.of(1), 1, List.of(2))));
+        try (var producer = nodes.clients().producer()) {
+            for (int partition = 0; partition < 2; partition++) {
+                var _ = producer.send(new ProducerRecord<>("orders", partition, null, "one"));
+            }
+        }
         nodes.clients().commit("billing", "orders", 0);
     }
 
@@ -74,18 +79,25 @@ class LocalOnlyClientTest {
                         return Optional.of(listenerApiOf(node).respond(caller, request));
                     }
                 };
-        var locator = new EndpointLocator(admin, List.of(nodes.node(1).adminUrl().orElseThrow()), false);
+        var locator =
+                new EndpointLocator(admin, List.of(nodes.node(1).adminUrl().orElseThrow()), false);
         return new Diagnostics(admin, locator, new EndpointHttp(properties), listeners);
     }
 
     private static ListenerApi listenerApiOf(Node node) {
-        var api = ((CompletableFuture<?>) field(field(nodes.node(node.id()), "admin"), "adminApi")).join();
+        var api =
+                ((CompletableFuture<?>) field(field(nodes.node(node.id()), "admin"), "adminApi"))
+                        .join();
         var method = ReflectionSupport.findMethod(api.getClass(), "listenerApi").orElseThrow();
         return (ListenerApi) ReflectionSupport.invokeMethod(method, api);
     }
 
     private static Object field(Object owner, String name) {
-        return ReflectionSupport.findFields(owner.getClass(), field -> field.getName().equals(name), HierarchyTraversalMode.TOP_DOWN).stream()
+        return ReflectionSupport.findFields(
+                        owner.getClass(),
+                        field -> field.getName().equals(name),
+                        HierarchyTraversalMode.TOP_DOWN)
+                .stream()
                 .map(field -> ReflectionSupport.tryToReadFieldValue(field, owner))
                 .flatMap(value -> value.toOptional().stream())
                 .findFirst()
@@ -107,14 +119,10 @@ class LocalOnlyClientTest {
         var diagnostics = diagnosticsFrom(OTHER_MACHINE);
         var all = admin.describeCluster().nodes().get();
 
-        await().untilAsserted(() -> {
-            var segments = diagnostics.segments("orders", false, all);
+        var segments = diagnostics.segments("orders", false, all);
 
-            assertThat(segments.items())
-                    .extracting(TopicSegment::node)
-                    .containsExactlyInAnyOrder(1, 2);
-            assertThat(segments.errors()).isEmpty();
-        });
+        assertThat(segments.items()).extracting(TopicSegment::node).containsExactlyInAnyOrder(1, 2);
+        assertThat(segments.errors()).isEmpty();
     }
 
     @Test

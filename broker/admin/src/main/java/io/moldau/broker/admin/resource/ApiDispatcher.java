@@ -137,7 +137,8 @@ public final class ApiDispatcher implements HttpApi {
     /// Serves a client that a Kafka listener has authenticated. It has no session.
     ///
     /// @throws ApiException for a status other than 200
-    public Download respond(Caller caller, String method, URI target, byte[] body, boolean isForThisNodeOnly) {
+    public Download respond(
+            Caller caller, String method, URI target, byte[] body, boolean isForThisNodeOnly) {
         requireRestored();
         var byMethod = find(target);
         byMethod.remove("HEAD");
@@ -223,7 +224,8 @@ public final class ApiDispatcher implements HttpApi {
         }
     }
 
-    private Download handleAs(Caller caller, NodeClient nodes, ApiRoute<?, ?> route, URI target, Object request) {
+    private Download handleAs(
+            Caller caller, NodeClient nodes, ApiRoute<?, ?> route, URI target, Object request) {
         var call = new ApiCall(caller, nodes, cluster.image()); // The body may have taken long.
         authorize(call, route, request);
         Object response;

@@ -14,8 +14,8 @@ import io.moldau.proto.admin.PageResponse;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 /// @param pages which other routes such a client may use
 @NullMarked
 public record ListenerApi(
-        ApiDispatcher dispatcher, boolean servesRemoteAnonymous, boolean hasOpenRegistry, Supplier<PageAccess> pages) {
+        ApiDispatcher dispatcher,
+        boolean servesRemoteAnonymous,
+        boolean hasOpenRegistry,
+        Supplier<PageAccess> pages) {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerApi.class);
     private static final List<ApiRoute<?, ?>> REGISTRY_ROUTES =
             List.of(
@@ -71,13 +74,21 @@ public record ListenerApi(
                     "This node has no authorizer, so it serves the admin API to no anonymous client on another machine. Use a listener with authentication. For development, as in a container, set admin.remote.insecure=true.");
         }
         return dispatcher.respond(
-                caller, request.getMethod(), target, request.getBody().toByteArray(), request.getThisNodeOnly());
+                caller,
+                request.getMethod(),
+                target,
+                request.getBody().toByteArray(),
+                request.getThisNodeOnly());
     }
 
     private boolean isForDataOfPage(Caller caller, PageRequest request, URI target) {
         var match = ApiDispatcher.find(target).get(request.getMethod());
         return match != null
-                && pages.get().allows(match.route(), caller.address().getAddress(), request.getThisNodeOnly());
+                && pages.get()
+                        .allows(
+                                match.route(),
+                                caller.address().getAddress(),
+                                request.getThisNodeOnly());
     }
 
     private static boolean isForRegistry(URI target) {

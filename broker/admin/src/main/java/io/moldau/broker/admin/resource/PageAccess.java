@@ -36,7 +36,10 @@ public enum PageAccess {
     /// @param endpoint the node's `admin.listen`
     /// @param isLoopback says whether only the node's machine reaches an address
     public static PageAccess of(
-            boolean hasAuthorizer, boolean requiresLogin, Optional<HostPort> endpoint, Predicate<HostPort> isLoopback) {
+            boolean hasAuthorizer,
+            boolean requiresLogin,
+            Optional<HostPort> endpoint,
+            Predicate<HostPort> isLoopback) {
         if (hasAuthorizer || endpoint.isEmpty()) {
             return NONE;
         }

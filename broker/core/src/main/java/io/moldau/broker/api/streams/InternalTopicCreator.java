@@ -157,7 +157,10 @@ final class InternalTopicCreator {
 
     private static void log(String groupId, List<String> failures) {
         if (!failures.isEmpty()) {
-            RepetitionLimiter.atWarn(LOGGER, "internal topics of a streams group could not be created", groupId)
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "internal topics of a streams group could not be created",
+                            groupId)
                     .addKeyValue("group", groupId)
                     .addKeyValue("reason", NameLists.abbreviate(failures))
                     .log();

@@ -52,8 +52,11 @@ public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinato
                 return CompletableFuture.completedFuture(
                         rejection(Errors.COORDINATOR_LOAD_IN_PROGRESS));
             }
-            RepetitionLimiter.atWarn(LOGGER, "rejected transactional producer: the cluster upgrade is not finalized,"
-                                    + " see moldau cluster upgrade status", "not finalized")
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "rejected transactional producer: the cluster upgrade is not finalized,"
+                                    + " see moldau cluster upgrade status",
+                            "not finalized")
                     .addKeyValue("transactionalId", request.transactionalId())
                     .addKeyValue("clientId", context.clientId())
                     .log();

@@ -88,7 +88,8 @@ public abstract class HeartbeatGroupEntry extends GroupEntry {
     /// The changes can never be saved, so the group continues from the store. An earlier save with
     /// an unknown outcome may still be applied until the barrier.
     private void discardChanges(String reason) {
-        RepetitionLimiter.atError(LOGGER, "discarded changes of a group that are too large to be saved", id())
+        RepetitionLimiter.atError(
+                        LOGGER, "discarded changes of a group that are too large to be saved", id())
                 .addKeyValue("group", id())
                 .addKeyValue("reason", reason)
                 .log();

@@ -120,7 +120,10 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
             assignments.forEach(each -> release(each, context.source.describe(e)));
         } catch (RuntimeException | OutOfMemoryError e) {
             if (!signal.isStopped()) {
-                RepetitionLimiter.atWarn(LOGGER, "copying failed; retrying", context.link.name() + e.getClass())
+                RepetitionLimiter.atWarn(
+                                LOGGER,
+                                "copying failed; retrying",
+                                context.link.name() + e.getClass())
                         .addKeyValue("link", context.link.name())
                         .setCause(e)
                         .log();

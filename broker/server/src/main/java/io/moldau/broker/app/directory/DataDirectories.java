@@ -43,8 +43,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each directory is [pinned][PinnedDisk] and [stamped][DirectoryStamp] while the node runs.
 public final class DataDirectories implements AutoCloseable {
-    private static final Logger LOGGER =
-            LoggerFactory.getLogger(DataDirectories.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(DataDirectories.class);
 
     private static final long RESERVE_BYTES_MAX = 16L << 20;
     private static final long RESERVE_BYTES_MIN = 4L << 20;

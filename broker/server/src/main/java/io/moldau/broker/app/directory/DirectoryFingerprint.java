@@ -22,8 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// None of these changes when a container restarts with the same volume.
 final class DirectoryFingerprint {
-    private static final Logger LOGGER =
-            LoggerFactory.getLogger(DirectoryFingerprint.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryFingerprint.class);
 
     private static final String UNKNOWN = "unknown";
 

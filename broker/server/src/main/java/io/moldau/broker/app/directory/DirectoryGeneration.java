@@ -31,8 +31,7 @@ import org.slf4j.LoggerFactory;
 /// @param completed the latest generation that a log directory must have to count as current
 /// @param incarnations see [DirectoryHistory]
 record DirectoryGeneration(Uuid metadataId, long number, long completed, List<Uuid> incarnations) {
-    private static final Logger LOGGER =
-            LoggerFactory.getLogger(DirectoryGeneration.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(DirectoryGeneration.class);
 
     static final String FILE = "generation.properties";
 

@@ -26,8 +26,7 @@ import org.slf4j.LoggerFactory;
 /// docs/internals/directories.md has the table of the evidence.
 @NullMarked
 public final class StartVerdict {
-    private static final Logger LOGGER =
-            LoggerFactory.getLogger(StartVerdict.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(StartVerdict.class);
 
     /// Keeps the registration within one entry of the metadata log.
     private static final int INTACT_REPLICAS_MAX = 25_000;

@@ -56,7 +56,10 @@ public final class StartupDiskCheck {
                 return hung;
             }
             hung.forEach(directory ->
-                    RepetitionLimiter.atWarn(LOGGER, "waiting to start: a data directory does not respond; check its disk", directory)
+                    RepetitionLimiter.atWarn(
+                                    LOGGER,
+                                    "waiting to start: a data directory does not respond; check its disk",
+                                    directory)
                             .addKeyValue("directory", directory)
                             .log());
         }

@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
 /// eventually. Only a machine failure can lose the tail of a log. The kernel's boot id
 /// distinguishes the two cases. Without a boot id, every unclean shutdown counts as data loss.
 public final class UncleanShutdownDetector {
-    private static final Logger LOGGER =
-            LoggerFactory.getLogger(UncleanShutdownDetector.class);
+    private static final Logger LOGGER = LoggerFactory.getLogger(UncleanShutdownDetector.class);
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final String FILE = "boot.id";

@@ -208,7 +208,8 @@ class ListenerApiTest {
                         new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 1));
         var request = PageRequest.newBuilder().setMethod("GET").setTarget("/api/v1/trash").build();
 
-        var response = new ListenerApi(null, false, false, () -> PageAccess.ALL).respond(caller, request);
+        var response =
+                new ListenerApi(null, false, false, () -> PageAccess.ALL).respond(caller, request);
 
         assertThat(response.getStatus()).isEqualTo(403);
         assertThat(response.getBody().toStringUtf8()).contains(ApiError.LOCAL_ONLY);

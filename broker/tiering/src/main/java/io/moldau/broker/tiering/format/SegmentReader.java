@@ -291,7 +291,10 @@ public final class SegmentReader {
                         .map(SegmentRange::getLast)
                         .filter(SegmentHistory::isGap)
                         .anyMatch(isNeeded)) {
-            RepetitionLimiter.atWarn(LOGGER, "an object is missing or corrupt; listing the objects before it", key)
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "an object is missing or corrupt; listing the objects before it",
+                            key)
                     .addKeyValue("key", key)
                     .log();
             index = SubstituteIndex.of(this, log, range);

@@ -80,7 +80,9 @@ public final class ChunkFiles implements AutoCloseable {
         try {
             file.delete();
         } catch (UncheckedIOException e) {
-            RepetitionLimiter.atWarn(LOGGER, "failed to delete a cached chunk", "delete").setCause(e).log();
+            RepetitionLimiter.atWarn(LOGGER, "failed to delete a cached chunk", "delete")
+                    .setCause(e)
+                    .log();
         }
     }
 

@@ -88,7 +88,9 @@ public final class StoreCalls {
                         ? failure.getMessage()
                         : FailureCauses.describe(failure);
         lastFailure = new Failure(message, clock.wallMs());
-        RepetitionLimiter.atWarn(LOGGER, "failed to read from the object store").addKeyValue("reason", message).log();
+        RepetitionLimiter.atWarn(LOGGER, "failed to read from the object store")
+                .addKeyValue("reason", message)
+                .log();
     }
 
     boolean isThrottled() {
