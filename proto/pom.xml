@@ -24,7 +24,7 @@
         <configuration>
           <protocVersion>${protobuf.version}</protocVersion>
           <!-- The plugin never deletes its output. Raise this number when a message is renamed or removed. -->
-          <outputDirectory>${project.build.directory}/generated-sources/schemas-2</outputDirectory>
+          <outputDirectory>${project.build.directory}/generated-sources/schemas-3</outputDirectory>
           <binaryMavenPlugins>
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>

@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClusterSecret;
 import io.moldau.broker.config.NodeListener;
 import io.moldau.broker.internode.PeerProtectionPolicy.Kind;
+import io.moldau.broker.replication.stream.PlainTransport;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerProtection;
@@ -13,7 +14,6 @@ import io.moldau.peer.PeerSslEngineFactory;
 import io.moldau.peer.PeerTls;
 import io.moldau.proto.admin.AdminNodesGrpc;
 import io.moldau.proto.logstarts.LogStartsGrpc;
-import io.moldau.proto.replication.ReplicationGrpc;
 import io.moldau.proto.share.SharePartitionsGrpc;
 import io.moldau.proto.trash.TrashedLogAgesGrpc;
 import java.io.IOException;
@@ -205,7 +205,7 @@ public final class PeerProtectionPlan {
         return new Fallback.WithOpenControllers(
                 Set.copyOf(inputs.cluster().join()),
                 Set.of(
-                        ReplicationGrpc.SERVICE_NAME,
+                        PlainTransport.SERVICE_NAME,
                         SharePartitionsGrpc.SERVICE_NAME,
                         LogStartsGrpc.SERVICE_NAME,
                         TrashedLogAgesGrpc.SERVICE_NAME,

@@ -16,7 +16,6 @@ import io.moldau.env.HostPort;
 import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterPartition;
 import io.moldau.metadata.MetadataCommand.ComparedPartition;
 import io.moldau.metadata.MetadataCommand.LeaveIsr;
@@ -104,8 +103,7 @@ public final class ReplicationService implements AutoCloseable {
                         clusterId,
                         cluster::nodeEpoch,
                         this::addressOf,
-                        cluster.transport(),
-                        replicaManager.shards());
+                        cluster.transport());
     }
 
     /// @param replicaManager must have been started with an image that has the cluster id
@@ -116,7 +114,6 @@ public final class ReplicationService implements AutoCloseable {
             ReplicationSettings settings) {
         var started = new ReplicationService(replicaManager, metadata, cluster, settings);
         cluster.transport().serve(started.sender);
-        started.selectStreams();
         replicaManager.setPeers(started.new ClusterPeers());
         for (var shard : replicaManager.shards().all()) {
             started.scheduleTick(shard, new PeriodicScan(shard, REPLICAS_PER_TURN));
@@ -127,12 +124,6 @@ public final class ReplicationService implements AutoCloseable {
     private @Nullable HostPort addressOf(int nodeId) {
         var node = replicaManager.image().node(nodeId);
         return node == null ? null : node.clusterAddress();
-    }
-
-    private void selectStreams() {
-        if (replicaManager.image().supports(FeatureLevel.SHARD_STREAMS)) {
-            receiver.useShardStreams();
-        }
     }
 
     /// The tick queues behind the shard's tasks, so that their backlog counts as its delay.
@@ -147,7 +138,6 @@ public final class ReplicationService implements AutoCloseable {
         shardDelays.onTick(shard);
         scheduleTick(shard, scan);
         if (shard.index() == 0) {
-            selectStreams();
             receiver.closeStaleStreams();
         }
         var next = nextTicks.get(shard.index());

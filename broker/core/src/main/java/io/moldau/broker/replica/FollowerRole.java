@@ -438,7 +438,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
         long start = logHandle.durableStartOffset();
         boolean inIsr = owner.view().image().isr().contains(context.nodeId());
         if (inIsr || start >= logHandle.logStartOffset()) {
-            stream.acknowledge(shard(), handle, acknowledgedOffset, start);
+            stream.acknowledge(handle, acknowledgedOffset, start);
         }
     }
 
@@ -525,7 +525,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                 .log();
         onPartialAppend(endBefore);
         if (stream != null && handle != NO_HANDLE) {
-            stream.reportInvalidRecords(shard(), handle, end);
+            stream.reportInvalidRecords(handle, end);
         }
         reopenSoon();
     }
@@ -583,7 +583,7 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
 
     private void closeHandle() {
         if (stream != null && handle != NO_HANDLE) {
-            stream.close(shard(), handle);
+            stream.close(handle);
         }
         handle = NO_HANDLE;
         producerStateParts.clear();

@@ -15,13 +15,13 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import io.moldau.broker.replication.stream.PlainTransport;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerProtection;
 import io.moldau.peer.PeerServer;
 import io.moldau.proto.quorum.AppendResponse;
-import io.moldau.proto.replication.ReplicationGrpc;
 import io.moldau.proto.trash.TrashedLogAgesGrpc;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 public class ListenerProtectionTest {
     private static final String METADATA = "test.Metadata";
-    private static final String RECORDS = ReplicationGrpc.SERVICE_NAME;
+    private static final String RECORDS = PlainTransport.SERVICE_NAME;
     private static final String TRASH = TrashedLogAgesGrpc.SERVICE_NAME;
     private static final String MUTUAL = internal("SSL") + "\nssl.client.auth=required";
     private static final String AUTHORIZER =

@@ -14,8 +14,8 @@ import io.moldau.broker.partition.fetch.FetchItems;
 import io.moldau.broker.replica.ReplicationQuotas;
 import io.moldau.broker.replication.ReplicaStateMachineFactory;
 import io.moldau.broker.replication.ReplicationSettings;
+import io.moldau.broker.replication.stream.PlainTransport;
 import io.moldau.broker.replication.stream.ReplicationTransport;
-import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.LogManager;
@@ -204,7 +204,7 @@ final class ReplicationTestCluster implements AutoCloseable {
 
         @Override
         public ReplicationTransport transport() {
-            return new MixedVersionTransport(server, channels, shards);
+            return new PlainTransport(server, channels, shards);
         }
 
         @Override

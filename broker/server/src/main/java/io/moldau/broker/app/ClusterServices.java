@@ -18,8 +18,8 @@ import io.moldau.broker.partition.ReplicationService;
 import io.moldau.broker.partition.RestartFiles;
 import io.moldau.broker.partition.StandalonePeers;
 import io.moldau.broker.replication.ReplicationSettings;
+import io.moldau.broker.replication.stream.PlainTransport;
 import io.moldau.broker.replication.stream.ReplicationTransport;
-import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.decision.LeadershipCounts;
@@ -160,7 +160,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
 
         PeerClusterAccess(PeerLink peers) {
             this.transport =
-                    new MixedVersionTransport(
+                    new PlainTransport(
                             peers.server(), peers.channels(), replicaManager.shards());
         }
 

@@ -46,11 +46,7 @@ final class FollowerStream implements StreamListener<FollowerFrame> {
     /// Returns true if a follower that opens this stream no longer uses `earlier`, a stream of the
     /// same node.
     boolean replaces(FollowerStream earlier) {
-        boolean isOtherShard =
-                hello.hasShard()
-                        && earlier.hello.hasShard()
-                        && hello.getShard() != earlier.hello.getShard();
-        return !isOtherShard || nodeEpoch() != earlier.nodeEpoch();
+        return hello.getShard() == earlier.hello.getShard() || nodeEpoch() != earlier.nodeEpoch();
     }
 
     int nodeId() {

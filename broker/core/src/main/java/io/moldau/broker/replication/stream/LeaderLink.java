@@ -3,8 +3,6 @@ package io.moldau.broker.replication.stream;
 import io.moldau.broker.shard.Shard;
 import io.moldau.env.ExponentialBackoff;
 import io.moldau.proto.replication.Hello;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,42 +11,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connection to one leader node, for one shard or for all shards of this node. It holds the
-/// partitions that are replicated over it, and reconnects the stream as long as there are any.
+/// The connection of one shard to one leader node. It holds the partitions that are replicated over
+/// it, and reconnects the stream as long as there are any.
 final class LeaderLink {
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderLink.class);
-
-    /// The shard index of a link for all shards.
-    static final int ALL_SHARDS = -1;
 
     private static final long RECONNECT_BACKOFF_MS_MIN = 20;
     private static final long RECONNECT_BACKOFF_MS_MAX = 500;
 
     private final ReplicationReceiver receiver;
     private final int leaderId;
-    private final int shardIndex;
+    private final Shard shard;
     private final Set<FollowerPartition> partitions = ConcurrentHashMap.newKeySet();
     private @Nullable LeaderStream currentStream;
     private long streamNodeEpoch;
     private volatile @Nullable LeaderStream establishedStream;
     private boolean reconnectScheduled;
-    private boolean closed;
     private final ExponentialBackoff backoff =
             new ExponentialBackoff(RECONNECT_BACKOFF_MS_MIN, RECONNECT_BACKOFF_MS_MAX);
 
-    LeaderLink(ReplicationReceiver receiver, int leaderId, int shardIndex) {
-        this.shardIndex = shardIndex;
+    LeaderLink(ReplicationReceiver receiver, int leaderId, Shard shard) {
+        this.shard = shard;
         this.receiver = receiver;
         this.leaderId = leaderId;
     }
 
     int leaderId() {
         return leaderId;
-    }
-
-    /// Returns the shard for the work that belongs to no partition.
-    Shard shard() {
-        return receiver.shard(Math.max(0, shardIndex));
     }
 
     /// Must run on the partition's shard thread.
@@ -82,7 +71,7 @@ final class LeaderLink {
     }
 
     private synchronized void connect() {
-        if (currentStream != null || partitions.isEmpty() || closed || receiver.isClosed()) {
+        if (currentStream != null || partitions.isEmpty() || receiver.isClosed()) {
             return;
         }
         var address = receiver.addressOf(leaderId);
@@ -97,11 +86,9 @@ final class LeaderLink {
                         .setClusterId(receiver.clusterId())
                         .setNodeId(receiver.nodeId())
                         .setLeaderId(leaderId)
-                        .setNodeEpoch(nodeEpoch);
-        if (shardIndex != ALL_SHARDS) {
-            hello.setShard(shardIndex);
-        }
-        currentStream = new LeaderStream(this, receiver.nextSession());
+                        .setNodeEpoch(nodeEpoch)
+                        .setShard(shard.index());
+        currentStream = new LeaderStream(this, shard, receiver.nextSession());
         currentStream.start(receiver.transport(), address, hello.build());
     }
 
@@ -109,7 +96,7 @@ final class LeaderLink {
         if (!reconnectScheduled) {
             reconnectScheduled = true;
             long delayMs = backoff.nextDelayMs();
-            shard().offer(() -> shard().schedule(delayMs, this::onReconnectTimer));
+            shard.offer(() -> shard.schedule(delayMs, this::onReconnectTimer));
         }
     }
 
@@ -149,26 +136,14 @@ final class LeaderLink {
     }
 
     private void notifyPartitions(Consumer<FollowerPartition> action) {
-        var byShard = new IdentityHashMap<Shard, List<FollowerPartition>>();
-        for (var partition : partitions) {
-            byShard.computeIfAbsent(partition.shard(), _ -> new ArrayList<>()).add(partition);
+        var notified = List.copyOf(partitions);
+        if (!notified.isEmpty()) {
+            shard.offer(() -> notified.stream().filter(partitions::contains).forEach(action));
         }
-        byShard.forEach((shard, shardPartitions) ->
-                shard.offer(() ->
-                        shardPartitions.stream().filter(partitions::contains).forEach(action)));
     }
 
-    /// Removes and returns the partitions of `shard`. Must run on that shard.
-    List<FollowerPartition> removeAllOf(Shard shard) {
-        var removed =
-                partitions.stream().filter(partition -> partition.shard().equals(shard)).toList();
-        removed.forEach(partitions::remove);
-        return removed;
-    }
-
-    /// Closes the stream and does not reconnect.
+    /// Closes the stream. The receiver must be closed, or the link reconnects.
     synchronized void close() {
-        closed = true;
         if (currentStream != null) {
             currentStream.disconnect();
         }

@@ -11,20 +11,19 @@ import io.moldau.proto.replication.InvalidRecordsReport;
 import io.moldau.proto.replication.Open;
 import io.moldau.proto.replication.Update;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
-/// The follower's end of one stream to a leader node. A reconnect creates a new instance.
+/// The follower's end of one shard's stream to a leader node. A reconnect creates a new instance.
 ///
-/// Incoming frames are dispatched to the partitions' shards immediately, without copying. The
-/// partitions' outgoing messages are batched and sent once per round of shard tasks.
+/// Each incoming frame becomes one task of the shard, without copying. The partitions' outgoing
+/// messages are batched and sent once per round of shard tasks.
 public final class LeaderStream {
     private final LeaderLink link;
+    private final Shard shard;
     private final long session;
     private volatile StreamConnection<FollowerFrame> connection;
     private final Map<Integer, FollowerPartition> opened = new ConcurrentHashMap<>();
@@ -36,8 +35,9 @@ public final class LeaderStream {
     private boolean closed;
     private volatile boolean established;
 
-    LeaderStream(LeaderLink link, long session) {
+    LeaderStream(LeaderLink link, Shard shard, long session) {
         this.link = link;
+        this.shard = shard;
         this.session = session;
     }
 
@@ -59,7 +59,7 @@ public final class LeaderStream {
         synchronized (sendLock) {
             pending.addOpens(request.setHandle(handle));
         }
-        flushSoon(partition.shard());
+        flushSoon();
         return handle;
     }
 
@@ -71,7 +71,7 @@ public final class LeaderStream {
                 .build();
     }
 
-    public void acknowledge(Shard shard, int handle, long logEndOffset, long logStartOffset) {
+    public void acknowledge(int handle, long logEndOffset, long logStartOffset) {
         synchronized (sendLock) {
             pending.addAcks(
                     Ack.newBuilder()
@@ -79,31 +79,31 @@ public final class LeaderStream {
                             .setLogEndOffset(logEndOffset)
                             .setLogStartOffset(logStartOffset));
         }
-        flushSoon(shard);
+        flushSoon();
     }
 
     /// Reports to the leader that the records received under this handle at `offset` are invalid.
-    public void reportInvalidRecords(Shard shard, int handle, long offset) {
+    public void reportInvalidRecords(int handle, long offset) {
         synchronized (sendLock) {
             pending.addInvalidRecordsReports(
                     InvalidRecordsReport.newBuilder().setHandle(handle).setOffset(offset));
         }
-        flushSoon(shard);
+        flushSoon();
     }
 
     /// Stops the updates for this handle.
-    public void close(Shard shard, int handle) {
+    public void close(int handle) {
         if (opened.remove(handle) != null) {
             synchronized (sendLock) {
                 pending.addClosed(handle);
             }
-            flushSoon(shard);
+            flushSoon();
         }
     }
 
     /// Schedules a flush after the shard's queued tasks, many of which add messages to the same
     /// frame.
-    private void flushSoon(Shard shard) {
+    private void flushSoon() {
         if (!flushScheduled.getAndSet(true) && !shard.offer(this::flush)) {
             flushScheduled.set(false);
         }
@@ -132,13 +132,6 @@ public final class LeaderStream {
         }
     }
 
-    private void onConsumed(Shard shard, int bytes) {
-        if (bytes > 0) {
-            consumedBytes.addAndGet(bytes);
-            flushSoon(shard);
-        }
-    }
-
     private final class Receiver implements StreamListener<IncomingFrame> {
         @Override
         public void onFrame(IncomingFrame frame) {
@@ -146,7 +139,9 @@ public final class LeaderStream {
                 established = true;
                 link.onEstablished(LeaderStream.this);
             }
-            new Delivery(frame).start();
+            if (frame.updates().isEmpty() || !shard.offer(() -> deliver(frame))) {
+                release(frame);
+            }
         }
 
         @Override
@@ -162,86 +157,38 @@ public final class LeaderStream {
         }
     }
 
-    /// Dispatches one frame to the shards, with one task for consecutive updates of the same shard.
-    /// On the stream of one shard, that is one task per frame. The last task releases the frame.
-    private final class Delivery {
-        private final IncomingFrame frame;
-        private final List<Update> updates;
-
-        /// The partition of each update, or null if its handle is closed.
-        private final @Nullable FollowerPartition[] partitions;
-
-        private final AtomicInteger tasksLeft = new AtomicInteger(1);
-
-        Delivery(IncomingFrame frame) {
-            this.frame = frame;
-            this.updates = frame.updates();
-            this.partitions = new FollowerPartition[updates.size()];
-        }
-
-        void start() {
-            Shard shard = null;
-            int first = 0;
-            int firstAt = 0;
+    private void deliver(IncomingFrame frame) {
+        try {
             int at = 0;
-            for (int i = 0; i < partitions.length; i++) {
-                var update = updates.get(i);
+            for (var update : frame.updates()) {
                 var partition = opened.get(update.getHandle());
-                partitions[i] = partition;
-                if (partition != null && !partition.shard().equals(shard)) {
-                    submit(shard, first, i, firstAt);
-                    shard = partition.shard();
-                    first = i;
-                    firstAt = at;
+                if (partition != null) {
+                    deliver(partition, update, frame, at);
                 }
                 at += update.getRecordsBytes();
             }
-            submit(shard, first, partitions.length, firstAt);
-            onTaskDone(shard == null ? link.shard() : shard);
+        } finally {
+            release(frame);
         }
+    }
 
-        /// Submits the updates from index `from` up to `to`, whose records start at `recordsAt`.
-        private void submit(@Nullable Shard shard, int from, int to, int recordsAt) {
-            if (shard != null) {
-                tasksLeft.incrementAndGet();
-                if (!shard.offer(() -> deliver(shard, from, to, recordsAt))) {
-                    onTaskDone(shard);
-                }
-            }
+    @SuppressWarnings("CatchingUnchecked") // A failure must not affect other partitions.
+    private void deliver(
+            FollowerPartition partition, Update update, IncomingFrame frame, int recordsAt) {
+        try {
+            ByteBuffer records = frame.records(recordsAt, update.getRecordsBytes());
+            partition.onUpdate(this, update.getHandle(), update, records);
+        } catch (RuntimeException | Error e) {
+            partition.onUpdateFailed(this, update.getHandle(), Tasks.asException(e));
         }
+    }
 
-        private void deliver(Shard shard, int from, int to, int recordsAt) {
-            try {
-                int at = recordsAt;
-                for (int i = from; i < to; i++) {
-                    var update = updates.get(i);
-                    if (partitions[i] != null) {
-                        deliver(partitions[i], update, at);
-                    }
-                    at += update.getRecordsBytes();
-                }
-            } finally {
-                onTaskDone(shard);
-            }
-        }
-
-        @SuppressWarnings("CatchingUnchecked") // A failure must not affect other partitions.
-        private void deliver(FollowerPartition partition, Update update, int recordsAt) {
-            try {
-                ByteBuffer records = frame.records(recordsAt, update.getRecordsBytes());
-                partition.onUpdate(LeaderStream.this, update.getHandle(), update, records);
-            } catch (RuntimeException | Error e) {
-                partition.onUpdateFailed(
-                        LeaderStream.this, update.getHandle(), Tasks.asException(e));
-            }
-        }
-
-        private void onTaskDone(Shard shard) {
-            if (tasksLeft.decrementAndGet() == 0) {
-                int bytes = frame.recordsBytes();
-                frame.close();
-                onConsumed(shard, bytes);
-            }
+    private void release(IncomingFrame frame) {
+        int bytes = frame.recordsBytes();
+        frame.close();
+        if (bytes > 0) {
+            consumedBytes.addAndGet(bytes);
+            flushSoon();
         }
     }
 }

@@ -10,7 +10,6 @@ import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.proto.replication.FollowerFrame;
 import io.moldau.proto.replication.Hello;
-import io.moldau.proto.replication.ReplicationGrpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
@@ -26,13 +25,16 @@ import org.jspecify.annotations.Nullable;
 /// stream's partitions.
 public record PlainTransport(PeerServer server, PeerChannels channels, Shards shards)
         implements ReplicationTransport {
+    /// See [FrameService#name()].
+    public static final String SERVICE_NAME = "moldau.replication.Replication";
+
     @Override
     public void serve(ReplicationSender sender) {
         server.serveFrames(
                 new FrameService() {
                     @Override
                     public String name() {
-                        return ReplicationGrpc.SERVICE_NAME;
+                        return SERVICE_NAME;
                     }
 
                     @Override

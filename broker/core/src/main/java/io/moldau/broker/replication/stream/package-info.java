@@ -1,5 +1,5 @@
 /// The streams between nodes that carry records from leaders to followers: frames, flow control,
-/// the two ends of a stream, and the transports.
+/// the two ends of a stream, and the transport.
 ///
 /// Each shard of a follower has its own stream to each leader node. The package sees partitions
 /// only through [LeaderPartition] and [FollowerPartition], and the network only through

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import io.moldau.broker.replication.stream.compat.MixedVersionTransport;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
@@ -40,21 +39,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests both ends of the stream over a real connection, with stub partitions that only read and
 /// record events.
-@ParameterizedClass
-@ValueSource(booleans = {true, false})
 class StreamsTest {
     private static final int LEADER = 1;
     private static final int FOLLOWER = 2;
     private static final int BATCH_BYTES = 100_000;
     private static final int WINDOW_BYTES = 500_000;
 
-    @Parameter boolean shardStreams;
     @TempDir Path root;
     private final Shards leaders = Shards.start(1, "leader", Clock.system());
     private final Shards followers = Shards.start(1, "follower", Clock.system());
@@ -77,18 +70,14 @@ class StreamsTest {
         sender =
                 new ReplicationSender(
                         LEADER, "cluster", (_, _) -> leaderPartition, WINDOW_BYTES, Long.MAX_VALUE);
-        new MixedVersionTransport(server, channels, leaders).serve(sender);
+        new PlainTransport(server, channels, leaders).serve(sender);
         receiver =
                 new ReplicationReceiver(
                         FOLLOWER,
                         "cluster",
                         () -> 7,
                         _ -> new HostPort("127.0.0.1", server.address().getPort()),
-                        new MixedVersionTransport(server, channels, followers),
-                        followers);
-        if (shardStreams) {
-            receiver.useShardStreams();
-        }
+                        new PlainTransport(server, channels, followers));
     }
 
     @AfterEach
@@ -189,9 +178,8 @@ class StreamsTest {
                 .all()
                 .getFirst()
                 .execute(() -> {
-                    followerPartition.last.reportInvalidRecords(
-                            followerPartition.shard(), handle, 7);
-                    followerPartition.last.close(followerPartition.shard(), handle);
+                    followerPartition.last.reportInvalidRecords(handle, 7);
+                    followerPartition.last.close(handle);
                 });
 
         // then
@@ -213,23 +201,6 @@ class StreamsTest {
         assertThat(followerPartition.sessions).doesNotHaveDuplicates();
         assertThat(followerPartition.disconnections.get()).isEqualTo(1);
         eventually(() -> assertThat(leaderPartition.lost.get()).isEqualTo(1));
-    }
-
-    @Test
-    void continuesAfterTheSwitchToShardStreams() {
-        // given
-        append(3);
-        follow();
-        eventually(() -> assertThat(leaderPartition.acknowledged).isEqualTo(3));
-
-        // when
-        receiver.useShardStreams();
-        append(5);
-
-        // then
-        eventually(() -> assertThat(followerPartition.sessions).hasSize(shardStreams ? 1 : 2));
-        eventually(() -> assertThat(leaderPartition.acknowledged).isEqualTo(8));
-        eventually(() -> assertThat(leaderPartition.lost.get()).isEqualTo(shardStreams ? 0 : 1));
     }
 
     /// Waits until the counter stops changing and returns its value.
@@ -344,7 +315,7 @@ class StreamsTest {
                                     .setTopicId(LeaderStream.idOf(Uuid.randomUuid()))
                                     .setFetchOffset(next));
             last = stream;
-            stream.acknowledge(shard(), lastHandle, next, 0);
+            stream.acknowledge(lastHandle, next, 0);
         }
 
         @Override
@@ -368,14 +339,14 @@ class StreamsTest {
             bytes.addAndGet(records.remaining());
             if (records.hasRemaining()) {
                 next += count(records);
-                stream.acknowledge(shard(), handle, next, 0);
+                stream.acknowledge(handle, next, 0);
             }
         }
 
         @Override
         public void onUpdateFailed(LeaderStream stream, int handle, RuntimeException cause) {
             failedUpdates.incrementAndGet();
-            stream.close(shard(), handle);
+            stream.close(handle);
             openOn(stream);
         }
 
