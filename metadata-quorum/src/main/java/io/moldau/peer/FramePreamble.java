@@ -11,8 +11,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 /// 0xF7 'M' 'L' 'F' | index of the client's event loop i32
 /// ```
 ///
-/// The connections of the metadata quorum have the index [#QUORUM]. Releases without them close a
-/// connection with a negative index.
+/// The connections of the metadata quorum have the index [#QUORUM].
 ///
 /// HTTP/2, TLS and the shared-secret handshake each start with another byte.
 final class FramePreamble extends ChannelInboundHandlerAdapter {

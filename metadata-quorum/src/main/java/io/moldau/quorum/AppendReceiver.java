@@ -74,9 +74,8 @@ final class AppendReceiver implements QuorumStream.Receiver, ForwardingAppender.
         var current = opened;
         if (current == null && type == MessageType.OPEN) {
             open(AppendEntriesRequestProto.parseFrom(body));
-            if (number == QuorumStream.OFFERS_HEARTBEATS) {
-                stream.send(MessageType.HEARTBEAT, 0);
-            }
+            // A leader of version 0.5.0 sends no heartbeat on the stream until it has received one.
+            stream.send(MessageType.HEARTBEAT, 0);
             return;
         }
         if (current == null) {

@@ -191,43 +191,37 @@ final class QuorumPeerServices {
 
     private void appendForwarded(AppendRequest request, StreamObserver<AppendResponse> replies) {
         if (!request.getClusterId().equals(clusterId)) {
-            reply(
+            reject(
                     request,
-                    -1,
                     "cluster id mismatch: this node belongs to cluster " + clusterId,
                     replies);
             return;
         }
         var entry = UnsafeByteOperations.unsafeWrap(request.getEntry().asReadOnlyByteBuffer());
         if (entry.size() < SubmissionBatch.HEADER_BYTES) {
-            reply(request, -1, "the entry is truncated", replies);
+            reject(request, "the entry is truncated", replies);
             return;
         }
         var _ =
                 local.get()
                         .append(Message.valueOf(entry))
-                        .whenComplete((index, failure) -> {
+                        .whenComplete((_, failure) -> {
                             if (failure != null) {
-                                reply(request, -1, failure.toString(), replies);
+                                reject(request, failure.toString(), replies);
                                 return;
                             }
                             // The sender is unknown, and its stream may have opened meanwhile.
                             observers.sendToAll();
-                            if (!request.getRespondOnlyOnFailure()) {
-                                reply(request, index, "", replies);
-                            }
                         });
     }
 
-    private static void reply(
+    private static void reject(
             AppendRequest request,
-            long index,
             String failure,
             StreamObserver<AppendResponse> replies) {
         var reply =
                 AppendResponse.newBuilder()
                         .setCorrelationId(request.getCorrelationId())
-                        .setIndex(index)
                         .setFailure(failure)
                         .build();
         synchronized (replies) {

@@ -21,7 +21,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -51,12 +50,11 @@ final class FaultyCluster implements AutoCloseable {
             Path dir,
             int voters,
             int snapshotThreshold,
-            IntPredicate isEarlierRelease,
             RunReport report) {
         this.dir = dir;
         this.snapshotThreshold = snapshotThreshold;
         this.report = report;
-        network = new FaultyNetwork(report, isEarlierRelease);
+        network = new FaultyNetwork(report);
         invariants = new RaftInvariants(report, IntStream.rangeClosed(1, voters).boxed().toList());
         workload = new ListWorkload(report);
         offsets = new OffsetWorkload(report);

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntPredicate;
 
 /// Forwards the connections between quorum nodes. Each node reaches each other node at a port of
 /// its own, so a fault affects one direction of one pair, and all of its calls and streams.
@@ -40,11 +39,9 @@ final class FaultyNetwork implements AutoCloseable {
     private static final class Link {
         final ServerSocket listener;
         final Set<Connection> connections = new HashSet<>();
-        final boolean hasEarlierRelease;
         LinkState state = LinkState.OPEN;
 
-        Link(boolean hasEarlierRelease) throws IOException {
-            this.hasEarlierRelease = hasEarlierRelease;
+        Link() throws IOException {
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         }
     }
@@ -68,14 +65,11 @@ final class FaultyNetwork implements AutoCloseable {
     }
 
     private final RunReport report;
-    private final IntPredicate isEarlierRelease;
     private final Map<Route, Link> links = new HashMap<>();
     private final Map<Integer, Integer> portsByNode = new HashMap<>();
     private volatile Runnable beforeDelivery = () -> {};
 
-    /// @param isEarlierRelease selects the nodes whose streams pass an [EntryStateEraser]
-    FaultyNetwork(RunReport report, IntPredicate isEarlierRelease) {
-        this.isEarlierRelease = isEarlierRelease;
+    FaultyNetwork(RunReport report) {
         this.report = report;
     }
 
@@ -136,8 +130,7 @@ final class FaultyNetwork implements AutoCloseable {
                 new Route(from, to),
                 route -> {
                     try {
-                        var link =
-                                new Link(isEarlierRelease.test(from) || isEarlierRelease.test(to));
+                        var link = new Link();
                         Thread.ofVirtual().start(() -> accept(route, link));
                         return link;
                     } catch (IOException failed) {
@@ -192,11 +185,7 @@ final class FaultyNetwork implements AutoCloseable {
     private void forwardRequests(Connection connection) throws IOException, InterruptedException {
         var buffer = new byte[16 * 1024];
         var in = connection.client.getInputStream();
-        var eraser = new EntryStateEraser();
         for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
-            if (connection.link.hasEarlierRelease && eraser.erase(buffer, count) > 0) {
-                report.count(Event.ENTRIES_TO_EARLIER_RELEASES);
-            }
             beforeDelivery.run();
             if (connection.isOvertaken) {
                 deliverLate(connection, buffer, count);

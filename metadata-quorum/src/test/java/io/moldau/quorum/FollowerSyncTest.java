@@ -10,7 +10,6 @@ import io.moldau.quorum.common.PeerIds;
 import io.moldau.quorum.common.QuorumConfig;
 import io.moldau.quorum.durability.RaftStorageSync;
 import io.moldau.quorum.ratis.RatisThreads;
-import io.moldau.quorum.replication.QuorumStream;
 import io.moldau.quorum.replication.RaftLink;
 import io.moldau.quorum.replication.RaftTransport;
 import io.moldau.quorum.snapshot.SnapshotStorage;
@@ -341,19 +340,9 @@ class FollowerSyncTest {
     }
 
     @Test
-    void sendsNoHeartbeatOnTheStreamOfAnEarlierRelease() {
-        try (var leader = new TestLeaderStream(link, after(1, 5, request(1)).build())) {
-            leader.send(entries(1, 6, 6).getEntries(0));
-
-            assertThat(leader.synced()).succeedsWithin(TIMEOUT);
-            assertThat(leader.heartbeats()).isZero();
-        }
-    }
-
-    @Test
     void rejectsAHeartbeatOnAStreamWhoseTermHasEnded() throws IOException {
         var first = after(1, 5, request(1)).build();
-        try (var leader = new TestLeaderStream(link, first, QuorumStream.OFFERS_HEARTBEATS)) {
+        try (var leader = new TestLeaderStream(link, first)) {
             leader.sendHeartbeat();
             waitUntil(() -> leader.heartbeats() == 2);
             assertSucceeds(send(after(1, 5, request(2))));

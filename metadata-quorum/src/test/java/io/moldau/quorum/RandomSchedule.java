@@ -17,7 +17,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -73,10 +72,8 @@ final class RandomSchedule {
         report.step(
                 "start %s voters, with a snapshot every %s entries"
                         .formatted(voters, snapshotThreshold));
-        // In one seed of three, every second node has the streams of the previous release.
-        IntPredicate isEarlierRelease = node -> seed % 3 == 0 && (node + seed) % 2 == 0;
         try (var cluster =
-                new FaultyCluster(dir, voters, snapshotThreshold, isEarlierRelease, report)) {
+                new FaultyCluster(dir, voters, snapshotThreshold, report)) {
             new RandomSchedule(cluster, random).run(hasTime);
         }
     }

@@ -28,7 +28,6 @@ final class RunReport {
         LATE_REQUESTS,
         RETURNS_OF_REMOVED_NODES,
         BARE_MAJORITIES,
-        ENTRIES_TO_EARLIER_RELEASES,
         WRITTEN_COMMITS,
         UNWRITTEN_COMMITS,
         APPENDS,

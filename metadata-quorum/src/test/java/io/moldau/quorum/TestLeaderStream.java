@@ -29,18 +29,13 @@ final class TestLeaderStream implements QuorumStream.Receiver, AutoCloseable {
     private final AtomicInteger heartbeats = new AtomicInteger();
 
     TestLeaderStream(RaftLink follower, AppendEntriesRequestProto first) {
-        this(follower, first, 0);
-    }
-
-    /// @param number the number of the first message
-    TestLeaderStream(RaftLink follower, AppendEntriesRequestProto first, long number) {
         var loop = server.eventLoop();
         server.serveQuorumFrames(
                 RaftService.SERVICE, () -> new AppendReceiver(loop, follower, _ -> {}).stream());
         channels.connectQuorumFrames(
                 new HostPort("127.0.0.1", server.address().getPort()), loop, stream);
         opened.join();
-        stream.send(MessageType.OPEN, number, first.toByteString());
+        stream.send(MessageType.OPEN, 0, first.toByteString());
     }
 
     void send(LogEntryProto entry) {
@@ -51,7 +46,7 @@ final class TestLeaderStream implements QuorumStream.Receiver, AutoCloseable {
         stream.send(MessageType.HEARTBEAT, 0);
     }
 
-    /// Counts the acceptance of the offer, and the responses.
+    /// Counts the responses to the first message and to heartbeats.
     int heartbeats() {
         return heartbeats.get();
     }

@@ -64,7 +64,7 @@ class VotersDuringChangeTest {
     void theOldVotersAreReportedUntilAChangeIsCommitted() {
         try (var cluster =
                 new FaultyCluster(
-                        temp, 4, 20_000, _ -> false, new RunReport(0, new RunReport.Counts()))) {
+                        temp, 4, 20_000, new RunReport(0, new RunReport.Counts()))) {
             // given
             cluster.bootstrap();
             cluster.running().forEach(node -> assertThat(node.caughtUp()).succeedsWithin(TIMEOUT));

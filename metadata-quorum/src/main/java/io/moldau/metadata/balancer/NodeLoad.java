@@ -12,8 +12,7 @@ import java.util.Set;
 /// @param sizes the bytes of each replica; an empty replica may be absent
 /// @param capacityBytes the size of the log directories that accept replicas; 0 if none does
 /// @param freeBytes the space in those directories above `disk.min.free.bytes`
-/// @param disks the file systems of those directories. A node of an earlier release reports none,
-///   and is treated as having one.
+/// @param disks the file systems of those directories. A node without any is treated as having one.
 /// @param offlineReplicas the replicas in failed log directories
 /// @param corruptReplicas the replicas with corrupt records that have not been repaired
 public record NodeLoad(

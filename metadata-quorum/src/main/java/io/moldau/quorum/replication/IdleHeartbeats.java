@@ -28,7 +28,6 @@ final class IdleHeartbeats {
     private final LongSupplier indexSum;
     private final Runnable onStopped;
 
-    private volatile boolean isSupported;
     private volatile boolean isRunning;
 
     /// Confined to the event loop.
@@ -52,11 +51,11 @@ final class IdleHeartbeats {
         return isRunning;
     }
 
-    /// Called by the appender's thread. Does nothing for a follower of an earlier release.
+    /// Called by the appender's thread.
     ///
     /// @param knownSum the index sum before the heartbeat that the follower has just acknowledged
     void start(long knownSum) {
-        if (isSupported && !isRunning && indexSum.getAsLong() == knownSum) {
+        if (!isRunning && indexSum.getAsLong() == knownSum) {
             isRunning = true;
             schedule(knownSum, CONSECUTIVE_MAX);
         }
@@ -92,7 +91,6 @@ final class IdleHeartbeats {
 
     /// Handles a [MessageType#HEARTBEAT] of the follower, on the event loop.
     void onResponse() {
-        isSupported = true;
         if (awaitsResponse) {
             awaitsResponse = false;
             appender.getFollower().updateLastRpcResponseTime();

@@ -34,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Its thread catches the follower up with one request at a time: it finds the point of divergence
 /// and sends the missing entries, or a snapshot if they have been purged. Once the logs match, an
-/// [AppendPipeline] takes over and the thread only sends heartbeats. A node of a release without
-/// the [QuorumStream] closes the connection, and always receives one request at a time. A pipeline
-/// is for a voter or for an observer, and ends when the follower's role changes.
+/// [AppendPipeline] takes over and the thread only sends heartbeats. A pipeline is for a voter or
+/// for an observer, and ends when the follower's role changes.
 final class PipelinedAppender extends LogAppenderBase {
     /// If an append takes longer, for example on a slow disk, the pipeline ends and the append is
     /// retried.

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// Messages are sent in the order of the calls, and those that wait together share a frame and a
 /// system call. Either end closes the connection to reject a message. Thread-safe.
 public final class QuorumStream implements FrameListener {
-    public static final long OFFERS_HEARTBEATS = 1;
+    /// Only a follower of version 0.5.0 reads it.
+    static final long OFFERS_HEARTBEATS = 1;
 
     private static final int HEADER_BYTES = 13;
 
@@ -39,10 +40,10 @@ public final class QuorumStream implements FrameListener {
     /// The position in this list is the type on the wire.
     public enum MessageType {
         /// From the leader, once. The body is an empty append after the follower's last entry. The
-        /// number is [QuorumStream#OFFERS_HEARTBEATS]. Earlier releases send 0, and ignore it.
+        /// number is [QuorumStream#OFFERS_HEARTBEATS].
         OPEN,
         /// From the leader. The body is the next entry of its log, and the number is an
-        /// [EntryState]. Earlier releases send 0, and ignore the number.
+        /// [EntryState].
         ENTRY,
         /// From the leader: the entries up to the number are committed. An observer also writes the
         /// entries that it has deferred.
@@ -56,8 +57,8 @@ public final class QuorumStream implements FrameListener {
         FORWARD_URGENT,
         /// From the leader: the outcome of that attempt is unknown. The body is the reason.
         FORWARD_FAILED,
-        /// From the follower: it accepts the offer in [#OPEN], or has restarted its election timer.
-        /// From the leader, only after that acceptance: see [IdleHeartbeats].
+        /// From the follower: it has received [#OPEN], or has restarted its election timer. From
+        /// the leader: see [IdleHeartbeats].
         HEARTBEAT;
 
         private static final List<MessageType> ALL = List.of(values());

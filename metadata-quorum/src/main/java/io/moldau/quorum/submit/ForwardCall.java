@@ -9,8 +9,8 @@ import io.moldau.proto.quorum.ForwardGrpc;
 import io.moldau.quorum.common.QuorumUnavailableException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// Forwards batches in a gRPC call while the leader has no `QuorumStream` to this node: this node
-/// is catching up, or the leader is of a release without that stream.
+/// Forwards batches in a gRPC call while the leader has no `QuorumStream` to this node, because this
+/// node is catching up.
 public final class ForwardCall
         implements ForwardingAppender.Connection, StreamObserver<AppendResponse> {
     private final ForwardingAppender appender;
@@ -40,12 +40,9 @@ public final class ForwardCall
         requests.onError(new QuorumUnavailableException("the leader has changed"));
     }
 
-    /// Nodes of the first release also report success, which the submitter learns from the log.
     @Override
     public void onNext(AppendResponse reply) {
-        if (!reply.getFailure().isEmpty()) {
-            appender.onFailed(reply.getCorrelationId(), reply.getFailure());
-        }
+        appender.onFailed(reply.getCorrelationId(), reply.getFailure());
     }
 
     @Override

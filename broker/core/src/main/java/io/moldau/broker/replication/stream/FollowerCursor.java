@@ -21,7 +21,6 @@ public final class FollowerCursor {
     private final ShardSender sender;
     private final LeaderPartition partition;
     private final int handle;
-    private final boolean readsProducerStateParts;
     private final boolean isUncompacted;
     private final long session;
     private @Nullable Iterator<ByteBuffer> producerStateParts;
@@ -45,7 +44,6 @@ public final class FollowerCursor {
         this.sender = sender;
         this.partition = partition;
         this.handle = request.getHandle();
-        this.readsProducerStateParts = request.getReadsProducerStateParts();
         this.isUncompacted = request.getIsUncompacted();
         this.session = session;
     }
@@ -92,7 +90,7 @@ public final class FollowerCursor {
     /// Sends further parts of the producer state before the response of [#accept], because the
     /// follower may join the ISR as soon as it has that response.
     public void sendFirst(Iterator<ByteBuffer> parts) {
-        producerStateParts = readsProducerStateParts && parts.hasNext() ? parts : null;
+        producerStateParts = parts.hasNext() ? parts : null;
     }
 
     /// Adds the next part of the producer state to the frame. Returns false if none is due.
