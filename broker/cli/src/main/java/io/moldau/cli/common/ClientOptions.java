@@ -1,6 +1,5 @@
 package io.moldau.cli.common;
 
-import io.moldau.broker.client.OwnClients;
 import io.moldau.broker.setting.ConfigProviders;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.HostPort;
@@ -25,6 +24,8 @@ import picocli.CommandLine.Option;
 
 /// The connection options shared by all commands that act as a Kafka client.
 public final class ClientOptions {
+    static final String CLIENT_ID = "moldau-cli";
+
 
     /// The option that selects a profile, which supplies defaults for the other options.
     public static final String PROFILE = "--profile";
@@ -70,17 +71,7 @@ public final class ClientOptions {
 
     /// Checks the connection and creates an admin client.
     public Admin admin() {
-        return connect(properties(Map.of()));
-    }
-
-    /// Like [#admin()], but as one of the [OwnClients] even if the user has set a client id.
-    public Admin ownAdmin() {
         var properties = properties(Map.of());
-        properties.put("client.id", OwnClients.COMMAND);
-        return connect(properties);
-    }
-
-    private Admin connect(Properties properties) {
         checkConnection(properties);
         return Admin.create(properties);
     }
@@ -90,7 +81,7 @@ public final class ClientOptions {
     /// @param defaults the command's defaults, which the file and the options override
     public Properties properties(Map<String, ?> defaults) {
         var properties = new Properties();
-        properties.put("client.id", OwnClients.COMMAND);
+        properties.put("client.id", CLIENT_ID);
         properties.put("request.timeout.ms", Integer.toString(REQUEST_TIMEOUT_MS));
         properties.put("default.api.timeout.ms", Integer.toString(CALL_TIMEOUT_MS));
         properties.put("enable.metrics.push", "false");

@@ -1,7 +1,6 @@
 package io.moldau.cli.common;
 
 import io.moldau.broker.admin.model.ProblemList;
-import io.moldau.broker.client.OwnClients;
 import io.moldau.broker.text.NameLists;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -112,7 +111,7 @@ public final class QuorumWatch {
     }
 
     private void check(Properties settings) throws ExecutionException, InterruptedException {
-        settings.put("client.id", OwnClients.COMMAND);
+        settings.put("client.id", ClientOptions.CLIENT_ID);
         settings.put("request.timeout.ms", NODE_TIMEOUT_MS);
         settings.put("socket.connection.setup.timeout.ms", NODE_TIMEOUT_MS);
         settings.put("default.api.timeout.ms", CALL_TIMEOUT_MS);

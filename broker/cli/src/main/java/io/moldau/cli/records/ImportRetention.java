@@ -62,7 +62,7 @@ public final class ImportRetention {
 
     /// Reads the topic's settings. This creates no topic.
     public static ImportRetention of(ClientOptions client, String topic) throws Exception {
-        try (var admin = client.ownAdmin()) {
+        try (var admin = client.admin()) {
             return new ImportRetention(topic, find(admin, topic).orElse(null));
         }
     }

@@ -65,7 +65,7 @@ final class ShareConsumption {
     /// @param exitAtEnd whether to return once the group has no lag in the topics
     /// @return the exit status
     int run(long count, boolean exitAtEnd) throws Exception {
-        try (var admin = client.ownAdmin();
+        try (var admin = client.admin();
                 shutdown) {
             var partitions = OffsetLookups.selectPartitions(admin, topics);
             findOffline(admin, partitions);

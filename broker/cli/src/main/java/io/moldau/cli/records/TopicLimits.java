@@ -26,7 +26,7 @@ public record TopicLimits(String topic, int partitionCount, boolean needsKeys, i
     /// @param producer the producer's settings. The size of compressed records is not checked
     public static TopicLimits of(ClientOptions client, String topic, Properties producer)
             throws Exception {
-        try (var admin = client.ownAdmin()) {
+        try (var admin = client.admin()) {
             return of(admin, Lookups.existingTopic(admin, topic), producer);
         }
     }
@@ -34,7 +34,7 @@ public record TopicLimits(String topic, int partitionCount, boolean needsKeys, i
     /// Like [#of(ClientOptions, String, Properties)], but empty if the topic does not exist.
     static Optional<TopicLimits> find(ClientOptions client, String topic, Properties producer)
             throws Exception {
-        try (var admin = client.ownAdmin()) {
+        try (var admin = client.admin()) {
             var description =
                     Lookups.find(
                             Lookups.topic(admin, topic), UnknownTopicOrPartitionException.class);

@@ -51,8 +51,8 @@ record DeadLetterBatch(ByteBuffer bytes, int count, long endOffset) {
         /// Stands for a record that exists or existed, but cannot be read.
         private static final SimpleRecord UNREADABLE = new SimpleRecord((byte[]) null);
 
-        /// Only a batch with one dead letter is larger. Version 0.3.0 accepts no larger one from
-        /// another node.
+        /// Only a batch with one dead letter is larger. This bounds the dead letters that a new
+        /// leader repeats, among which a redrive looks for duplicates.
         private static final int FILLED_BYTES_MAX = 15 * 1024 * 1024;
 
         /// The heap of a decoded header, which may have only two bytes in its record.

@@ -40,9 +40,6 @@ public final class SharePeers {
     private static final int APPEND_TIMEOUT_MS = 10_000;
     private static final long DESCRIBE_TIMEOUT_MS = 3_000;
 
-    /// The limit of version 0.3.0.
-    private static final int EARLIER_MESSAGE_BYTES_MAX = 16 << 20;
-
     private final ReplicaManager replicaManager;
     private volatile @Nullable Function<HostPort, Channel> channels;
 
@@ -81,16 +78,7 @@ public final class SharePeers {
                 .handle((response, failure) ->
                         failure == null
                                 ? Optional.of(response.getError()).filter(error -> !error.isEmpty())
-                                : Optional.of(describeFailure(partition, request)));
-    }
-
-    private static String describeFailure(int partition, AppendRequest request) {
-        return "the leader of partition %s is not available%s"
-                .formatted(
-                        partition,
-                        request.getSerializedSize() > EARLIER_MESSAGE_BYTES_MAX
-                                ? ", or must be upgraded to accept a dead letter of more than 16 MiB"
-                                : "");
+                                : Optional.of("the leader of partition %s is not available".formatted(partition)));
     }
 
     private CompletableFuture<Optional<String>> appendLocally(

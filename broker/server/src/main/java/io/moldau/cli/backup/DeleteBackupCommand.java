@@ -35,7 +35,7 @@ final class DeleteBackupCommand extends ClusterBackupCommand {
                     "The store still lists the backup %s after %s s. The cluster keeps trying to delete it; 'moldau cluster health' shows why that fails."
                             .formatted(id, TIMEOUT.toSeconds()));
         }
-        boolean isReclaimed = remains.hasHasObjects() && !remains.getHasObjects();
+        boolean isReclaimed = !remains.getHasObjects();
         if (asJson()) {
             printJson(
                     new TreeMap<>(

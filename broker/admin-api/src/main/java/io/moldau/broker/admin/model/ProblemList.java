@@ -269,22 +269,14 @@ public final class ProblemList {
                         .formatted(node, cause));
     }
 
-    /// Both values are fractions, and null if they are unknown.
-    public void checkLoad(int node, @Nullable Double busy, @Nullable Double limitUsage) {
-        var name = "Node " + node;
+    /// @param busy a fraction; null if it is unknown
+    public void checkLoad(int node, @Nullable Double busy) {
         if (busy != null && busy > BUSY_MAX) {
             add(
                     NODE_BUSY,
                     node,
-                    name
-                            + " is busy, with little idle time: find the heaviest clients with 'moldau top', or add CPUs or nodes.");
-        }
-        if (limitUsage != null && limitUsage > LIMIT_USAGE_MAX) {
-            add(
-                    NODE_NEAR_LIMIT,
-                    node,
-                    name
-                            + " is close to its limit of open files, connections or memory for state: compare its metrics with the limits, and raise 'ulimit -n', max.connections or the heap size.");
+                    "Node %s is busy, with little idle time: find the heaviest clients with 'moldau top', or add CPUs or nodes."
+                            .formatted(node));
         }
     }
 

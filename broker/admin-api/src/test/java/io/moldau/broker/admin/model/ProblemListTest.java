@@ -45,8 +45,8 @@ class ProblemListTest {
     void reportsNothingWithinTheThresholds() {
         problems.checkDisk(1, disk(true, false, 3_000));
         problems.checkCertificate(1, 30L);
-        problems.checkLoad(1, 0.7, 0.8);
-        problems.checkLoad(2, null, null);
+        problems.checkLoad(1, 0.7);
+        problems.checkLoad(2, null);
         problems.checkGroups(List.of(group(1, 600), group(0, 1_200)));
 
         assertThat(problems.build(all -> all)).isEmpty();
@@ -55,7 +55,8 @@ class ProblemListTest {
     @Test
     void listsTheMostSevereFirst() {
         problems.checkGroups(List.of(group(1, 1_200)));
-        problems.checkLoad(1, 0.9, 0.9);
+        problems.checkLoad(1, 0.9);
+        problems.addNodeNearLimit(1, 0.9, "its open files", "", "Raise the limit.");
         problems.checkCertificate(1, 1L);
         problems.checkCertificate(2, -1L);
         problems.checkDisk(1, disk(true, false, 2_048));

@@ -73,11 +73,8 @@ public final class NodeQueries {
     /// @param stall describes the disk that the node is waiting for; null if there is none
     /// @param overload why the node delays requests; null if it does not
     /// @param busy the fraction of time in which the shard threads were not idle
-    /// @param limitUsage the used fraction of the open files, connections or memory for state,
-    ///   whichever is highest
-    /// @param limits null from a node of version 0.4.0
     /// @param backupProblem describes the node's work for backups that keeps failing
-    /// @param corruptReplicas at most 1,000 of them; null from a node of version 0.3.0
+    /// @param corruptReplicas at most 1,000 of them
     public record NodeReport(
             int connections,
             List<Disk> disks,
@@ -86,12 +83,11 @@ public final class NodeQueries {
             @Nullable String stall,
             @Nullable String overload,
             @Nullable Double busy,
-            @Nullable Double limitUsage,
-            @Nullable List<LimitUsage> limits,
+            List<LimitUsage> limits,
             @Nullable String auditProblem,
             @Nullable StoreReport store,
             @Nullable String backupProblem,
-            @Nullable List<CorruptReplica> corruptReplicas) {}
+            List<CorruptReplica> corruptReplicas) {}
 
     /// A replica whose log has corrupt records that have not been repaired.
     public record CorruptReplica(String topic, int partition) {}

@@ -81,7 +81,6 @@ public final class NodeReporter {
                 stall.orElse(null),
                 overload.orElse(null),
                 interval.map(samples -> samples.rate(Counters::busyNanos) / 1e9).orElse(null),
-                limits.stream().mapToDouble(LimitUsage::fraction).max().orElseThrow(),
                 limits,
                 isAuditLogFailing
                         ? "cannot write its audit log: check the disk and the permissions of audit.log.file"

@@ -12,7 +12,6 @@ import io.moldau.metadata.MetadataStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -49,8 +48,7 @@ public record LimitProblems(MetadataStore store, Supplier<BrokerConfig> settings
         var metadataCauses = new HashMap<ResourceType, String>(); // The same for all nodes.
         reports.byNode()
                 .forEach((node, report) -> {
-                    for (var usage :
-                            Objects.requireNonNullElse(report.limits(), List.<LimitUsage>of())) {
+                    for (var usage : report.limits()) {
                         if (usage.fraction() > ProblemList.LIMIT_USAGE_MAX) {
                             problems.addNodeNearLimit(
                                     node,

@@ -103,22 +103,14 @@ public final class ProblemFinder {
                         problems.add(ProblemKind.NODE_IMPAIRED, id, report.stall());
                     }
                     report.disks().forEach(disk -> problems.checkDisk(id, disk));
-                    if (report.corruptReplicas() != null) {
-                        report.corruptReplicas()
-                                .forEach(each ->
-                                        problems.addCorrupt(
-                                                id,
-                                                new TopicPartition(
-                                                        each.topic(), each.partition())));
+                    for (var each : report.corruptReplicas()) {
+                        problems.addCorrupt(id, new TopicPartition(each.topic(), each.partition()));
                     }
                     problems.checkCertificate(id, report.certificateDaysLeft());
                     if (report.overload() != null) {
                         problems.addOverloaded(id, report.overload());
                     }
-                    problems.checkLoad(
-                            id,
-                            report.busy(),
-                            report.limits() == null ? report.limitUsage() : null);
+                    problems.checkLoad(id, report.busy());
                     if (report.backupProblem() != null) {
                         problems.add(
                                 ProblemKind.BACKUP_FAILING,

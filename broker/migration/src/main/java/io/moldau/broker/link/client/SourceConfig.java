@@ -2,7 +2,6 @@ package io.moldau.broker.link.client;
 
 import com.google.re2j.Pattern;
 import io.moldau.broker.client.ClusterClient;
-import io.moldau.broker.client.OwnClients;
 import io.moldau.broker.text.ClientRegex;
 import io.moldau.env.UrlSecrets;
 import io.moldau.proto.link.LinkSettings;
@@ -77,18 +76,6 @@ public final class SourceConfig {
         return create(() -> Admin.create(properties()));
     }
 
-    /// Returns true if the link's client id is that of one of the [OwnClients].
-    public boolean hasOwnClientId() {
-        return OwnClients.includes(properties().get("client.id").toString());
-    }
-
-    /// Like [#newAdmin()], but as one of the [OwnClients] even if the link has another client id.
-    public Admin newOwnAdmin() throws IOException {
-        var properties = properties();
-        properties.put("client.id", OwnClients.LINK_PREFIX + link);
-        return create(() -> Admin.create(properties));
-    }
-
     private <T> T create(Supplier<T> factory) throws IOException {
         try {
             return factory.get();
@@ -101,7 +88,7 @@ public final class SourceConfig {
 
     private Map<String, Object> properties() {
         var properties = new HashMap<String, Object>();
-        properties.put("client.id", OwnClients.LINK_PREFIX + link);
+        properties.put("client.id", "moldau-link-" + link);
         properties.put("request.timeout.ms", "15000");
         properties.put("default.api.timeout.ms", "15000");
         properties.put("socket.connection.setup.timeout.ms", "5000");

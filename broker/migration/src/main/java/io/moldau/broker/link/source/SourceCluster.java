@@ -41,13 +41,11 @@ public final class SourceCluster implements AutoCloseable {
 
     private final SourceConfig config;
     private final Admin admin;
-    private final Admin ownAdmin;
 
     public SourceCluster(SourceConfig config) throws LinkException {
         this.config = config;
         try {
             this.admin = config.newAdmin();
-            this.ownAdmin = config.hasOwnClientId() ? admin : config.newOwnAdmin();
         } catch (IOException e) {
             throw new LinkException(e.getMessage());
         }
@@ -132,9 +130,8 @@ public final class SourceCluster implements AutoCloseable {
                 new ListConsumerGroupOffsetsOptions().requireStable(isStable));
     }
 
-    /// See [SourceConfig#newOwnAdmin()].
     ListShareGroupOffsetsResult shareOffsets(Collection<String> groups) {
-        return ownAdmin.listShareGroupOffsets(
+        return admin.listShareGroupOffsets(
                 groups.stream()
                         .collect(Collectors.toMap(id -> id, _ -> new ListShareGroupOffsetsSpec())));
     }
@@ -157,6 +154,5 @@ public final class SourceCluster implements AutoCloseable {
     @Override
     public void close() {
         admin.close(Duration.ZERO);
-        ownAdmin.close(Duration.ZERO);
     }
 }
