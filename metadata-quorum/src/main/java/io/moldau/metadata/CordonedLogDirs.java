@@ -3,7 +3,6 @@ package io.moldau.metadata;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.kafka.common.config.ConfigResource;
 
 /// Evaluates `cordoned.log.dirs` (KIP-1066): the log directories that receive no new replicas.
 ///
@@ -15,8 +14,8 @@ public final class CordonedLogDirs {
     /// The value that stands for all directories.
     public static final String ALL = "*";
 
-    public static final String REPORTED_VALUE = "started-with:" + SETTING;
-    public static final String REPORTED_DIRECTORIES = "started-with:log.dirs";
+    /// The name under which a node reports its directories.
+    public static final String DIRECTORIES = "log.dirs";
 
     private CordonedLogDirs() {}
 
@@ -39,23 +38,19 @@ public final class CordonedLogDirs {
 
     /// Returns true if the node has reported its directories, which is the last of its reports.
     public static boolean areReported(ClusterImage image, int nodeId) {
-        return image.configs(
-                        new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(nodeId)))
-                .containsKey(REPORTED_DIRECTORIES);
+        return NodeReports.value(nodeId, DIRECTORIES, image) != null;
     }
 
     /// Returns true if all log directories of the node are cordoned.
     public static boolean coverNode(ClusterImage image, int nodeId) {
-        var configs =
-                image.configs(
-                        new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(nodeId)));
-        var cordoned =
-                items(configs.getOrDefault(SETTING, configs.getOrDefault(REPORTED_VALUE, "")));
+        var configs = image.configs(NodeReports.resource(nodeId));
+        var reported = configs.getOrDefault(NodeReports.key(SETTING), "");
+        var cordoned = items(configs.getOrDefault(SETTING, reported));
         if (cordoned.isEmpty()) {
             return false;
         }
-        // A node of an earlier release reports nothing, and ignores the setting.
-        var directories = items(configs.getOrDefault(REPORTED_DIRECTORIES, ""));
+        // A node that has just registered has reported nothing yet.
+        var directories = items(configs.getOrDefault(NodeReports.key(DIRECTORIES), ""));
         return !directories.isEmpty()
                 && directories.stream().allMatch(directory -> includes(cordoned, directory));
     }

@@ -1,5 +1,6 @@
 package io.moldau.metadata.decision;
 
+import io.moldau.metadata.NodeReports;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +16,13 @@ public final class StoredDefaults {
     private static final String MIN_ISR = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
 
     /// Three or more nodes have bootstrapped the cluster.
-    public static final String FACTOR_MARK = "started-with:default.replication.factor";
+    public static final String FACTOR_MARK = NodeReports.key("default.replication.factor");
 
     /// Nobody has chosen the `min.insync.replicas` of such a cluster.
-    public static final String MIN_ISR_MARK = "started-with:" + MIN_ISR;
+    public static final String MIN_ISR_MARK = NodeReports.key(MIN_ISR);
 
     /// A node's static config or an operator has chosen the stored `min.insync.replicas`.
-    public static final String CHOSEN_MARK = "started-with:chosen." + MIN_ISR;
+    public static final String CHOSEN_MARK = NodeReports.key("chosen." + MIN_ISR);
 
     public static final String MARKED_MIN_ISR = "2";
 

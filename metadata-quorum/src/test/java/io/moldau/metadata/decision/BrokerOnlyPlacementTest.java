@@ -13,6 +13,7 @@ import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.Reassignment;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.NodeEndpoint;
+import io.moldau.metadata.NodeReports;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.PartitionOutcome;
 import io.moldau.metadata.machine.MetadataMachine;
@@ -68,7 +69,7 @@ class BrokerOnlyPlacementTest {
     private void reportDirectories(int node) {
         var resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node));
         var report =
-                MetadataCommand.ConfigChange.set(CordonedLogDirs.REPORTED_DIRECTORIES, "/data");
+                MetadataCommand.ConfigChange.set(NodeReports.key(CordonedLogDirs.DIRECTORIES), "/data");
         image =
                 Images.after(
                         new MetadataCommand.AlterConfigs(resource, List.of(report), false), image);

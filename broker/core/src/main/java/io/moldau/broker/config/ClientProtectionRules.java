@@ -4,8 +4,8 @@ import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
-import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.NodeReports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// they do not, and it is derived from their registrations.
 @NullMarked
 public final class ClientProtectionRules {
-    private static final String REPORT = CommonSettings.REPORT_PREFIX + "client.protection";
+    private static final String REPORT = "client.protection";
     private static final String REMOVE = AccessSettings.CLIENT_PROTECTION_REMOVE.name();
     private static final String CLIENT_AUTH = "ssl.client.auth";
 
@@ -153,7 +153,7 @@ public final class ClientProtectionRules {
     }
 
     private static ClientProtection ofRegistration(NodeImage broker, ClusterImage image) {
-        var settings = CommonSettings.reportOf(broker.id(), image);
+        var settings = NodeReports.of(broker.id(), image);
         // The report shows only the static value, which a dynamic one may have replaced.
         boolean mayBeOptional =
                 CommonSettings.perBrokerConfig(broker.id(), image).entrySet().stream()
@@ -171,11 +171,7 @@ public final class ClientProtectionRules {
     }
 
     private static Optional<ClientProtection> reportOf(int nodeId, ClusterImage image) {
-        return Optional.ofNullable(reportedText(nodeId, image)).map(ClientProtection::parse);
-    }
-
-    private static @Nullable String reportedText(int nodeId, ClusterImage image) {
-        return image.configs(CommonSettings.nodeResource(nodeId)).get(REPORT);
+        return Optional.ofNullable(NodeReports.value(nodeId, REPORT, image)).map(ClientProtection::parse);
     }
 
     /// Returns the command with which a broker reports its protection; empty if the metadata has
@@ -187,13 +183,7 @@ public final class ClientProtectionRules {
             return Optional.empty();
         }
         var text = ClientProtection.of(current).text();
-        return text.equals(reportedText(current.nodeId(), image))
-                ? Optional.empty()
-                : Optional.of(
-                        new AlterConfigs(
-                                CommonSettings.nodeResource(current.nodeId()),
-                                List.of(ConfigChange.set(REPORT, text)),
-                                false));
+        return NodeReports.update(current.nodeId(), REPORT, text, image);
     }
 
     /// Returns the reason why a broker resource cannot have the dynamic config `after`. The only
@@ -214,7 +204,7 @@ public final class ClientProtectionRules {
                         .filter(name -> !after.containsKey(name))
                         .findFirst();
         // Only the node itself knows its static value.
-        boolean isOwn = resource.equals(CommonSettings.nodeResource(current.nodeId()));
+        boolean isOwn = resource.equals(NodeReports.resource(current.nodeId()));
         return deleted.filter(_ ->
                         !isOwn
                                 || !ClientProtection.of(current.proposed(resource, after, image))

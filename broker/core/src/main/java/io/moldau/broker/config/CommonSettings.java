@@ -9,6 +9,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.NodeReports;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -47,10 +48,6 @@ public final class CommonSettings {
     /// The settings that govern both leader elections and acknowledgements. They can never be set
     /// for a single node.
     static final Set<String> ELECTION_SETTINGS = Set.of(MIN_ISR, UNCLEAN);
-
-    /// The prefix of the entries in a node's dynamic config that report its static config. No
-    /// setting name contains a colon.
-    static final String REPORT_PREFIX = "started-with:";
 
     /// The common settings that Kafka's controller, or this one, reads.
     private static final Set<String> CONTROLLER_NAMES =
@@ -136,16 +133,10 @@ public final class CommonSettings {
         return NAMES.contains(name) || ELECTION_SETTINGS.contains(name);
     }
 
-    /// Returns true if an entry in a node's dynamic config reports a static value instead of being
-    /// a setting.
-    static boolean isReport(String name) {
-        return name.startsWith(REPORT_PREFIX);
-    }
-
     /// Returns the dynamic config of one node, without its report and without [#ELECTION_SETTINGS].
     static Map<String, String> perBrokerConfig(int node, ClusterImage image) {
-        Map<String, String> changed = new HashMap<>(image.configs(nodeResource(node)));
-        changed.keySet().removeIf(name -> isReport(name) || ELECTION_SETTINGS.contains(name));
+        Map<String, String> changed = new HashMap<>(image.configs(NodeReports.resource(node)));
+        changed.keySet().removeIf(name -> NodeReports.isReport(name) || ELECTION_SETTINGS.contains(name));
         return Map.copyOf(changed);
     }
 
@@ -154,7 +145,7 @@ public final class CommonSettings {
     static Map<String, String> clusterWideConfig(ClusterImage image) {
         Map<String, String> changed = new HashMap<>(ReplicationDefaults.clusterWideDefaults(image));
         changed.putAll(image.configs(ALL_NODES));
-        changed.keySet().removeIf(CommonSettings::isReport);
+        changed.keySet().removeIf(NodeReports::isReport);
         return Map.copyOf(changed);
     }
 
@@ -173,7 +164,7 @@ public final class CommonSettings {
                                 || (ELECTION_SETTINGS.contains(name)
                                         && !clusterDefaultNames.contains(name)));
         var reports = new TreeMap<Integer, Map<String, String>>();
-        image.nodes().keySet().forEach(id -> reports.put(id, reportOf(id, image)));
+        image.nodes().keySet().forEach(id -> reports.put(id, NodeReports.of(id, image)));
         reports.put(self, staticConfig);
         var brokers = new ArrayList<Map<String, String>>();
         var controllers = new ArrayList<Map<String, String>>();
@@ -205,22 +196,11 @@ public final class CommonSettings {
 
     /// Returns true if the node reported `process.roles=broker` at its last start.
     public static boolean isBrokerOnly(int nodeId, ClusterImage image) {
-        return roleIn(reportOf(nodeId, image)) == NodeRole.BROKER;
+        return roleIn(NodeReports.of(nodeId, image)) == NodeRole.BROKER;
     }
 
     private static NodeRole roleIn(Map<String, String> settings) {
         return NodeRole.of(settings.getOrDefault(NodeRole.SETTING, ""));
-    }
-
-    static Map<String, String> reportOf(int node, ClusterImage image) {
-        Map<String, String> report = new HashMap<>();
-        image.configs(nodeResource(node))
-                .forEach((name, value) -> {
-                    if (isReport(name)) {
-                        report.put(name.substring(REPORT_PREFIX.length()), value);
-                    }
-                });
-        return report;
     }
 
     /// Returns the combination of values for `names` that the most reports contain.
@@ -245,7 +225,7 @@ public final class CommonSettings {
     /// Returns the entries of a node's dynamic config that report its static config.
     static Map<String, String> reportIn(Map<String, String> settings) {
         Map<String, String> report = new HashMap<>(settings);
-        report.keySet().removeIf(name -> !isReport(name));
+        report.keySet().removeIf(name -> !NodeReports.isReport(name));
         return report;
     }
 
@@ -302,20 +282,20 @@ public final class CommonSettings {
         return hasAuthorizer(staticConfig) || isControllerOnly(self, staticConfig, image)
                 ? List.of()
                 : image.nodes().keySet().stream()
-                        .filter(id -> id != self && hasAuthorizer(reportOf(id, image)))
+                        .filter(id -> id != self && hasAuthorizer(NodeReports.of(id, image)))
                         .sorted()
                         .toList();
     }
 
     /// Returns true if any node has reported an authorizer.
     static boolean anyNodeHasAuthorizer(ClusterImage image) {
-        return image.nodes().keySet().stream().anyMatch(id -> hasAuthorizer(reportOf(id, image)));
+        return image.nodes().keySet().stream().anyMatch(id -> hasAuthorizer(NodeReports.of(id, image)));
     }
 
     /// Returns true if a listener of the node required a client certificate at its last start, or
     /// its dynamic config requires one.
     static boolean requiresCertificate(int node, ClusterImage image) {
-        return reportOf(node, image).containsKey(REQUIRES_CERTIFICATE)
+        return NodeReports.of(node, image).containsKey(REQUIRES_CERTIFICATE)
                 || perBrokerConfig(node, image).entrySet().stream()
                         .anyMatch(setting ->
                                 setting.getKey().endsWith("ssl.client.auth")
@@ -339,12 +319,12 @@ public final class CommonSettings {
     /// had no store, returns true if another node did.
     public static boolean ignoredAwsConventions(int self, ClusterImage image) {
         var nodes =
-                reportOf(self, image).containsKey(HAS_STORE)
+                NodeReports.of(self, image).containsKey(HAS_STORE)
                         ? Set.of(self)
                         : image.nodes().keySet();
         return nodes.stream()
                 .anyMatch(
-                        id -> STORE_WITHOUT_CONVENTIONS.equals(reportOf(id, image).get(HAS_STORE)));
+                        id -> STORE_WITHOUT_CONVENTIONS.equals(NodeReports.of(id, image).get(HAS_STORE)));
     }
 
     /// Returns the running brokers that have not reported an object store, in order.
@@ -352,7 +332,7 @@ public final class CommonSettings {
         return image.nodes().values().stream()
                 .filter(node -> node.isBroker() && !node.fenced())
                 .map(NodeImage::id)
-                .filter(id -> !reportOf(id, image).containsKey(HAS_STORE))
+                .filter(id -> !NodeReports.of(id, image).containsKey(HAS_STORE))
                 .sorted()
                 .toList();
     }
@@ -390,43 +370,19 @@ public final class CommonSettings {
     /// metadata is up to date.
     static List<AlterConfigs> reportCommands(
             int self, Map<String, String> staticConfig, ClusterImage image) {
-        var reported = reportOf(self, image);
-        var changes = new ArrayList<ConfigChange>();
-        for (String name :
-                Stream.concat(
-                                NAMES.stream(),
-                                Stream.of(
-                                        AUTHORIZER,
-                                        NodeRole.SETTING,
-                                        HAS_STORE,
-                                        REQUIRES_CERTIFICATE))
-                        .sorted()
-                        .toList()) {
-            String local =
-                    name.equals(HAS_STORE)
-                            ? (hasStore(staticConfig) ? storeReport(staticConfig) : null)
-                            : staticConfig.get(name);
-            if (local != null && !local.equals(reported.get(name))) {
-                changes.add(ConfigChange.set(REPORT_PREFIX + name, local));
-            } else if (local == null && reported.containsKey(name)) {
-                changes.add(ConfigChange.delete(REPORT_PREFIX + name));
-            }
-        }
+        var names = new ArrayList<>(NAMES);
+        names.addAll(List.of(AUTHORIZER, NodeRole.SETTING, HAS_STORE, REQUIRES_CERTIFICATE));
+        var values = new HashMap<>(staticConfig);
+        values.compute(HAS_STORE, (_, _) -> hasStore(staticConfig) ? storeReport(staticConfig) : null);
         var reports = new ArrayList<AlterConfigs>();
-        if (!changes.isEmpty()) {
-            reports.add(new AlterConfigs(nodeResource(self), changes, false));
-        }
+        NodeReports.update(self, names, values, image).ifPresent(reports::add);
         for (int node : image.nodes().keySet()) {
-            var perBroker = subset(List.of(MIN_ISR, UNCLEAN), image.configs(nodeResource(node)));
+            var perBroker = subset(List.of(MIN_ISR, UNCLEAN), image.configs(NodeReports.resource(node)));
             if (!perBroker.isEmpty()) {
                 var deletions = perBroker.keySet().stream().map(ConfigChange::delete).toList();
-                reports.add(new AlterConfigs(nodeResource(node), deletions, false));
+                reports.add(new AlterConfigs(NodeReports.resource(node), deletions, false));
             }
         }
         return reports;
-    }
-
-    static ConfigResource nodeResource(int id) {
-        return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
     }
 }

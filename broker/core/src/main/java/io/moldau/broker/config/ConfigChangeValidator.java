@@ -7,6 +7,7 @@ import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.TopicSetting;
 import io.moldau.broker.config.definition.UpdateMode;
 import io.moldau.env.UrlSecrets;
+import io.moldau.metadata.NodeReports;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -155,7 +156,7 @@ public record ConfigChangeValidator(BrokerConfig broker) {
 
     private static Optional<String> unchangeable(String name) {
         Optional<Setting> setting = SettingClassifier.definition(name);
-        if (CommonSettings.isReport(name)) {
+        if (NodeReports.isReport(name)) {
             return Optional.of(name + " is reported by the broker and cannot be changed.");
         }
         if (name.equals(SaslConfigs.SASL_JAAS_CONFIG)) {

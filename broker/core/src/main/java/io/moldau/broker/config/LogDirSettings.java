@@ -3,12 +3,11 @@ package io.moldau.broker.config;
 import io.moldau.broker.config.definition.DiskSettings;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CordonedLogDirs;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
-import java.util.ArrayList;
+import io.moldau.metadata.NodeReports;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// Validates `cordoned.log.dirs` against this node's directories, and reports both to the cluster;
 /// see [CordonedLogDirs].
@@ -42,27 +41,15 @@ public final class LogDirSettings {
     /// Returns the command that updates the node's report, unless that is up to date.
     static Optional<AlterConfigs> reportCommand(
             int nodeId, SettingValues staticConfig, ClusterImage image) {
-        var resource = CommonSettings.nodeResource(nodeId);
         var cordoned =
                 staticConfig.getList(DiskSettings.CORDONED_LOG_DIRS).stream()
                         .map(CordonedLogDirs::canonical)
                         .toList();
-        var report = new TreeMap<String, String>();
-        report.put(CordonedLogDirs.REPORTED_VALUE, String.join(",", cordoned));
-        report.put(
-                CordonedLogDirs.REPORTED_DIRECTORIES,
-                String.join(",", directoriesOf(staticConfig)));
-        var changes = new ArrayList<MetadataCommand.ConfigChange>();
-        report.forEach((name, value) -> {
-            if (!value.equals(image.configs(resource).getOrDefault(name, ""))) {
-                changes.add(
-                        value.isEmpty()
-                                ? MetadataCommand.ConfigChange.delete(name)
-                                : MetadataCommand.ConfigChange.set(name, value));
-            }
-        });
-        return changes.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new AlterConfigs(resource, changes, false));
+        var report = new HashMap<String, String>();
+        report.put(CordonedLogDirs.SETTING, String.join(",", cordoned));
+        report.put(CordonedLogDirs.DIRECTORIES, String.join(",", directoriesOf(staticConfig)));
+        var names = List.copyOf(report.keySet());
+        report.values().removeIf(String::isEmpty);
+        return NodeReports.update(nodeId, names, report, image);
     }
 }

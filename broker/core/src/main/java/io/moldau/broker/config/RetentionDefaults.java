@@ -3,6 +3,7 @@ package io.moldau.broker.config;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.NodeReports;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +44,7 @@ public final class RetentionDefaults {
     /// together would each rely on the others.
     public static Optional<String> startRejection(BrokerConfig started, ClusterImage image) {
         int self = started.nodeId();
-        var before = reportOf(self, image);
+        var before = NodeReports.of(self, image);
         var now = started.layers().staticConfig();
         var missing = new TreeMap<String, String>();
         var agreed = CommonSettings.agreed(self, now, image);
@@ -80,7 +81,7 @@ public final class RetentionDefaults {
     /// Returns the reason why the node's registration, with its report, must not be removed, if
     /// there is one.
     public static Optional<String> removalRejection(int nodeId, ClusterImage image) {
-        var before = CommonSettings.agreed(nodeId, reportOf(nodeId, image), image);
+        var before = CommonSettings.agreed(nodeId, NodeReports.of(nodeId, image), image);
         var after = CommonSettings.agreed(nodeId, Map.of(), image);
         var missing = new TreeMap<String, String>();
         GROUPS.stream()
@@ -160,13 +161,6 @@ public final class RetentionDefaults {
         GROUPS.forEach(names -> settings.putAll(subset(names, staticConfig)));
         return BrokerConfig.load(SettingSources.of(settings))
                 .withDynamicConfigs(CommonSettings.clusterWideConfig(image), perBroker);
-    }
-
-    private static Map<String, String> reportOf(int nodeId, ClusterImage image) {
-        var report = new HashMap<String, String>();
-        CommonSettings.reportIn(image.configs(CommonSettings.nodeResource(nodeId)))
-                .forEach((key, value) -> report.put(key.substring(key.indexOf(':') + 1), value));
-        return report;
     }
 
     private static Map<String, String> overridesOf(String topic, ClusterImage image) {

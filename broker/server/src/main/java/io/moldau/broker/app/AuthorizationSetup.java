@@ -1,7 +1,6 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.access.BuiltInAuthorizer;
-import io.moldau.broker.access.HostPatternSupport;
 import io.moldau.broker.access.PluginAuthorizer;
 import io.moldau.broker.access.RecentDenials;
 import io.moldau.broker.acl.AclValidation;
@@ -57,7 +56,6 @@ final class AuthorizationSetup {
         var config = settings.current();
         BooleanSupplier autoCreatesTopics =
                 () -> settings.current().getBoolean(LogSettings.AUTO_CREATE_TOPICS_ENABLE);
-        boolean isEnforced = config.hasAuthorizer();
         if (plugin.isPresent()) {
             var protocols =
                     config.listeners().stream()
@@ -75,20 +73,17 @@ final class AuthorizationSetup {
             guard = Optional.of(pluginGuard);
             acls = pluginGuard.acls();
             logUnusedAcls(quorum.image());
-        } else if (isEnforced) {
+        } else if (config.hasAuthorizer()) {
             builtIn = Optional.of(authorizer(settings, quorum::image));
             guard =
                     Optional.of(
                             new BuiltInRequestAuthorizer(
                                     builtIn.get(), denials, quorum::image, autoCreatesTopics));
-            acls = new MetadataAclStore(metadata, config.nodeId(), true);
+            acls = new MetadataAclStore(metadata, true);
             logIneffectiveAcls(quorum.image());
         } else {
             guard = Optional.empty();
-            acls = new MetadataAclStore(metadata, config.nodeId(), false);
-        }
-        if (isEnforced) {
-            quorum.onPublished(new HostPatternSupport(config.nodeId(), quorum::image));
+            acls = new MetadataAclStore(metadata, false);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.moldau.broker.app;
 
-import io.moldau.broker.access.HostPatternSupport;
 import io.moldau.broker.config.ClientProtectionRules;
 import io.moldau.env.FailureCauses;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.NodeReports;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +18,10 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class SettingsReport {
     private static final Logger LOGGER = LoggerFactory.getLogger(SettingsReport.class);
+
+    /// A node of version 0.5.0 rejects an ACL with a CIDR range until every node with an authorizer
+    /// has reported its current incarnation under this name.
+    private static final String HOST_PATTERNS = "acl.host.patterns";
 
     private final NodeContext node;
 
@@ -78,7 +82,8 @@ final class SettingsReport {
         var commands = new ArrayList<>(roleChanges);
         commands.addAll(changes());
         if (node.config().hasAuthorizer()) {
-            commands.add(HostPatternSupport.report(node.nodeId(), incarnation));
+            NodeReports.update(node.nodeId(), HOST_PATTERNS, incarnation.toString(), node.quorum().image())
+                    .ifPresent(commands::add);
         }
         return commands;
     }

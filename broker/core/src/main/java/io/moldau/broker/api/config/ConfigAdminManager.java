@@ -17,6 +17,7 @@ import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigOp;
+import io.moldau.metadata.NodeReports;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,7 +42,6 @@ public final class ConfigAdminManager {
 
     /// The prefix of the start-up reports that a node stores among its configs. Clients never see
     /// them.
-    private static final String REPORT_PREFIX = "started-with:";
 
     private final MetadataAccess metadata;
     private final Supplier<BrokerConfig> settings;
@@ -286,7 +286,7 @@ public final class ConfigAdminManager {
         Map<String, String> changed = new HashMap<>();
         for (var change : command.changes()) {
             var name = change.name();
-            if (!name.startsWith(REPORT_PREFIX)
+            if (!NodeReports.isReport(name)
                     && (resource.type() == ConfigResource.Type.BROKER
                             || !Objects.equals(before.get(name), after.get(name)))) {
                 changed.put(name, after.get(name));

@@ -1,8 +1,6 @@
 package io.moldau.broker.api.security;
 
-import io.moldau.broker.access.HostPatternSupport;
 import io.moldau.broker.acl.AclValidation;
-import io.moldau.broker.acl.HostPattern;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
@@ -12,14 +10,12 @@ import io.moldau.metadata.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.server.authorizer.AclCreateResult;
@@ -32,18 +28,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param nodeId the id of this node
 public record MetadataAclStore(
-        MetadataAccess metadata, int nodeId, boolean isEnforced, AccessChanges changes)
+        MetadataAccess metadata, boolean isEnforced, AccessChanges changes)
         implements AclStore {
     /// Overlapping filters each delete and report the same ACL. This limits how far the matches of
     /// one request may exceed the number of ACLs.
     private static final int REPEATED_MATCHES_MAX = 10_000;
 
-    public MetadataAclStore(MetadataAccess metadata, int nodeId, boolean isEnforced) {
-        this(metadata, nodeId, isEnforced, (_, change) -> metadata.submitAndPropagate(change));
+    public MetadataAclStore(MetadataAccess metadata, boolean isEnforced) {
+        this(metadata, isEnforced, (_, change) -> metadata.submitAndPropagate(change));
     }
 
     MetadataAclStore changingWith(AccessChanges other) {
-        return new MetadataAclStore(metadata, nodeId, isEnforced, other);
+        return new MetadataAclStore(metadata, isEnforced, other);
     }
 
     @Override
@@ -64,23 +60,9 @@ public record MetadataAclStore(
     private CompletableFuture<AclCreateResult> createOne(RequestContext client, AclBinding acl) {
         return AclValidation.problem(acl)
                 .<ApiException>map(InvalidRequestException::new)
-                .or(() -> checkHostPatternSupport(acl.entry().host()))
                 .map(CompletableFuture::completedFuture)
                 .orElseGet(() -> errorOf(changes.submit(client, new CreateAcl(acl))))
                 .thenApply(AclCreateResult::new);
-    }
-
-    private Optional<ApiException> checkHostPatternSupport(String host) {
-        var olderNodes =
-                HostPattern.isCanonical(host)
-                        ? List.of()
-                        : HostPatternSupport.missingOn(metadata.image(), nodeId);
-        return olderNodes.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        new UnsupportedVersionException(
-                                "The nodes %s run a version that would not enforce the host '%s': upgrade or remove them, or name single addresses in full, such as 10.0.0.1 or 0:0:0:0:0:0:0:1."
-                                        .formatted(olderNodes, host)));
     }
 
     @Override

@@ -4,17 +4,12 @@ import static io.moldau.broker.api.HandlerFixture.call;
 import static io.moldau.broker.api.HandlerFixture.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.access.HostPatternSupport;
 import io.moldau.broker.api.HandlerFixture;
 import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
-import io.moldau.metadata.Outcome;
 import java.util.List;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
@@ -33,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AclHandlersTest {
     private final HandlerFixture fixture = new HandlerFixture();
     private final MetadataAclStore aclStore =
-            new MetadataAclStore(fixture.metadata, HandlerFixture.NODE, true);
+            new MetadataAclStore(fixture.metadata, true);
 
     private void enableSecurityFeatureLevel() {
         var _ =
@@ -45,7 +40,7 @@ class AclHandlersTest {
     /// Matches Kafka 4.3.1 without an authorizer.
     @Test
     void aclRequestsReturnSecurityDisabledWithoutAnAuthorizer() {
-        var withoutAuthorizer = new MetadataAclStore(fixture.metadata, HandlerFixture.NODE, false);
+        var withoutAuthorizer = new MetadataAclStore(fixture.metadata, false);
         for (int version = 1; version <= 3; version++) {
             var described =
                     call(
@@ -137,47 +132,12 @@ class AclHandlersTest {
                 .isEqualTo(Errors.NONE);
     }
 
-    @Test
-    void aCidrRangeIsRejectedWhileANodeWouldIgnoreIt() {
+    @ParameterizedTest
+    @ValueSource(strings = {"10.0.0.1", "10.0.0.0/8", "::1"})
+    void everyFormOfHostIsAccepted(String host) {
         enableSecurityFeatureLevel();
-        var node2 = new ConfigResource(ConfigResource.Type.BROKER, "2");
-        var authorizer =
-                MetadataCommand.ConfigChange.set("started-with:authorizer.class.name", "any");
-        fixture.store
-                .withNode(2)
-                .submit(new MetadataCommand.AlterConfigs(node2, List.of(authorizer), false))
-                .join();
 
-        var onOlder = create(acl("a").setHost("10.0.0.0/8"));
-
-        assertThat(error(onOlder.errorCode())).isEqualTo(Errors.UNSUPPORTED_VERSION);
-        assertThat(onOlder.errorMessage()).contains("[2]");
-        assertThat(error(create(acl("a").setHost("10.0.0.1")).errorCode())).isEqualTo(Errors.NONE);
-
-        // Node 2 runs this version.
-        var node = fixture.image().node(2);
-        fixture.store.submit(HostPatternSupport.report(2, node.incarnation())).join();
-
-        assertThat(error(create(acl("a").setHost("10.0.0.0/8")).errorCode()))
-                .isEqualTo(Errors.NONE);
-
-        // Node 2 is rolled back: it registers again and records nothing.
-        fixture.store.fence(2);
-        var again =
-                new MetadataCommand.RegisterNode(
-                        2,
-                        Uuid.randomUuid(),
-                        node.directoryId(),
-                        node.endpoints(),
-                        node.clusterAddress(),
-                        null,
-                        node.featureLevel(),
-                        node.nodeEpoch(),
-                        true);
-        assertThat(fixture.store.submit(again).join()).isInstanceOf(Outcome.NodeRegistered.class);
-
-        assertThat(error(create(acl("a").setHost("::1")).errorCode()))
-                .isEqualTo(Errors.UNSUPPORTED_VERSION);
+        assertThat(error(create(acl("a").setHost(host)).errorCode())).isEqualTo(Errors.NONE);
     }
 
     private AclCreationResult create(AclCreation acl) {
