@@ -52,17 +52,6 @@ public final class HostPattern {
         return pattern.equals(ANY) || parse(pattern) != null;
     }
 
-    /// Whether comparing `pattern` with a client's address as text is enough to enforce it. Older
-    /// versions of Moldau compare only text.
-    public static boolean isCanonical(String pattern) {
-        var parsed = parse(pattern);
-        return parsed == null
-                ? pattern.equals(ANY)
-                : pattern.equals(
-                        parsed.network.getHostAddress()
-                                + (parsed.zone == null ? "" : "%" + parsed.zone));
-    }
-
     private static @Nullable HostPattern parse(String text) {
         var parts = SYNTAX.matcher(text);
         if (!parts.matches() || (parts.group("open") == null) != (parts.group("close") == null)) {

@@ -63,18 +63,6 @@ class HostPatternTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "*, true",
-        "10.0.0.1, true",
-        "0:0:0:0:0:0:0:1, true",
-        "::1, false",
-        "10.0.0.1/32, false"
-    })
-    void onlyTheFullAddressIsCanonical(String pattern, boolean isCanonical) {
-        assertThat(HostPattern.isCanonical(pattern)).isEqualTo(isCanonical);
-    }
-
-    @ParameterizedTest
     @ValueSource(ints = {4, 16})
     void rangesMatchAsInKafka(int addressBytes) throws Exception {
         var random = new Random(1);

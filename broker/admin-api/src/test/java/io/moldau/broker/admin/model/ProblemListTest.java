@@ -80,7 +80,7 @@ class ProblemListTest {
                         "Node 1 has 2 KB left on /data: enlarge the disk, lower the retention of topics, or add a node.",
                         "A certificate of node 1 expires in 1 day: find it with 'moldau cluster info', and renew it.",
                         "Node 1 is busy, with little idle time: find the heaviest clients with 'moldau top', or add CPUs or nodes.",
-                        "Node 1 is close to its limit of open files, connections or memory for state: compare its metrics with the limits, and raise 'ulimit -n', max.connections or the heap size.",
+                        "Node 1 uses 90% of its open files. Raise the limit.",
                         "Group billing is 20 min behind: find the cause with 'moldau groups explain'.");
     }
 
