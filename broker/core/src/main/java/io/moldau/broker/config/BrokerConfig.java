@@ -6,7 +6,6 @@ import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.NodeSettings;
-import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.config.definition.SchemaRegistrySettings;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.SettingValidators;
@@ -209,13 +208,6 @@ public final class BrokerConfig extends SettingValues {
         Map<String, String> settings = new HashMap<>(layers.staticConfig());
         settings.remove(ControllerAddresses.VOTERS);
         settings.remove(ControllerAddresses.BOOTSTRAP_SERVERS);
-        return withStaticConfig(settings);
-    }
-
-    /// Returns a copy in which `remote.storage.s3.aws.conventions.enable` is false.
-    public BrokerConfig withoutAwsConventions() {
-        Map<String, String> settings = new HashMap<>(layers.staticConfig());
-        settings.put(ObjectStoreSettings.AWS_CONVENTIONS.name(), "false");
         return withStaticConfig(settings);
     }
 

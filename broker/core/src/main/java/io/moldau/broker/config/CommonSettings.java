@@ -115,8 +115,7 @@ public final class CommonSettings {
     /// Reported by each node that has `remote.storage.url`. The URL may differ between nodes.
     private static final String HAS_STORE = "has.object.store";
 
-    /// The value of [#HAS_STORE] of a node that ignores AWS's conventions, as every node up to
-    /// feature level 11 does. Those only test whether there is a value.
+    /// The value of [#HAS_STORE] that a node stored while it ignored AWS's conventions.
     private static final String STORE_WITHOUT_CONVENTIONS = "true";
 
     private static final String STORE_WITH_CONVENTIONS = "aws-conventions";
@@ -306,15 +305,6 @@ public final class CommonSettings {
         return !staticConfig.getOrDefault(ObjectStoreSettings.URL.name(), "").isBlank();
     }
 
-    private static String storeReport(Map<String, String> staticConfig) {
-        return staticConfig
-                        .getOrDefault(ObjectStoreSettings.AWS_CONVENTIONS.name(), "")
-                        .strip()
-                        .equalsIgnoreCase("false")
-                ? STORE_WITHOUT_CONVENTIONS
-                : STORE_WITH_CONVENTIONS;
-    }
-
     /// Returns true if the node used its store without AWS's conventions at its last start. If it
     /// had no store, returns true if another node did.
     public static boolean ignoredAwsConventions(int self, ClusterImage image) {
@@ -373,7 +363,7 @@ public final class CommonSettings {
         var names = new ArrayList<>(NAMES);
         names.addAll(List.of(AUTHORIZER, NodeRole.SETTING, HAS_STORE, REQUIRES_CERTIFICATE));
         var values = new HashMap<>(staticConfig);
-        values.compute(HAS_STORE, (_, _) -> hasStore(staticConfig) ? storeReport(staticConfig) : null);
+        values.compute(HAS_STORE, (_, _) -> hasStore(staticConfig) ? STORE_WITH_CONVENTIONS : null);
         var reports = new ArrayList<AlterConfigs>();
         NodeReports.update(self, names, values, image).ifPresent(reports::add);
         for (int node : image.nodes().keySet()) {

@@ -27,7 +27,7 @@ final class EnvironmentReader {
     /// Prefixes of Moldau's own settings. Other `MOLDAU_` variables belong to the launcher and the
     /// command line; `MOLDAU_ADMIN_PASSWORD` is one of them.
     private static final Pattern MOLDAU_SETTING =
-            Pattern.compile("(cluster|quorum)\\..*|admin\\.listen");
+            Pattern.compile("(cluster|quorum)\\..*|admin\\.listen|.*\\.aws\\.conventions\\.enable");
 
     /// The cluster id, as the images of Confluent, Apache and Bitnami name it.
     private static final Set<String> CLUSTER_ID =

@@ -1,5 +1,6 @@
 package io.moldau.broker.config;
 
+import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.setting.ConfigProviders;
@@ -113,6 +114,14 @@ final class SettingClassifier {
             return SettingEffect.refused(
                     "is obsolete, and the node would listen on every interface: set listeners"
                             + " instead");
+        }
+        if (key.endsWith(".s3.aws.conventions.enable") && !value.isBlank()) {
+            // For another store, any value kept it from sharing the settings of the cluster's own.
+            return key.equals(ObjectStoreSettings.AWS_CONVENTIONS) && Boolean.parseBoolean(value.strip())
+                    ? SettingEffect.ignored(
+                            "was removed, because AWS's variables and profiles always apply: delete it after this start")
+                    : SettingEffect.refused(
+                            "was removed, and without it the store could get another endpoint or identity, because AWS's variables and profiles always apply: remove those that are not meant for the store, or give the store its own endpoint and credentials, and then delete the setting");
         }
         return UnrecognizedSettings.reason(key)
                 .map(reason ->

@@ -71,8 +71,7 @@ class AwsEnvironmentTest {
         "endpoint=https://[fd00::1], HTTPS_PROXY=p.test NO_PROXY=fd00:0::1, https://[fd00::1]/logs in",
         "endpoint=https://c.test, https_proxy= HTTPS_PROXY=HTTP://my_proxy:3128/, https://c.test/logs through the proxy my_proxy in",
         "endpoint=http://my_store:9000, '', http://my_store:9000/logs in",
-        "endpoint=https://127.0.0.1, HTTPS_PROXY=p.test, https://127.0.0.1/logs in",
-        "aws.conventions.enable=false, AWS_ENDPOINT_URL=https://a.test HTTPS_PROXY=p.test AWS_PROFILE=base, https://logs.s3.us-east-1.amazonaws.com in the region us-east-1"
+        "endpoint=https://127.0.0.1, HTTPS_PROXY=p.test, https://127.0.0.1/logs in"
     })
     void endpointIsSelected(String settings, String variables, String expected) {
         assertThat(own(settings, KEY + variables).access())
@@ -86,9 +85,6 @@ class AwsEnvironmentTest {
         "'', AWS_PROFILE=role, 'https://s3.test/logs in the region us-east-1, with the access key from the role arn:r at https://sts.test'",
         "'', " + KEY + "AWS_PROFILE=role, from AWS_ACCESS_KEY_ID",
         "credentials.profile=role, " + KEY + ", from the role arn:r",
-        "credentials.profile=role aws.conventions.enable=false, "
-                + KEY
-                + ", from AWS_ACCESS_KEY_ID",
         "'', AWS_CONTAINER_CREDENTIALS_FULL_URI=http://127.0.0.1:1, from the container's",
         "'', AWS_ROLE_ARN=arn:w AWS_WEB_IDENTITY_TOKEN_FILE=t AWS_ENDPOINT_URL_S3=https://a.test, the role arn:w at https://a.test"
     })

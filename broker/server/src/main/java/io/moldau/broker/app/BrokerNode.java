@@ -389,7 +389,7 @@ public final class BrokerNode implements AutoCloseable {
             throw StartupException.dataDirectory(RestoreStage.rejection(clusterId()));
         }
         if (BackupSetup.isConfigured(config)) {
-            config = AwsConventions.decide(config, quorum.image());
+            AwsConventions.check(config, quorum.image(), System.getenv());
         }
         var settings = new ConfigService(config);
         quorum.follow(settings::start, settings);

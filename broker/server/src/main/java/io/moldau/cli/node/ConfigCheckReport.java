@@ -8,7 +8,6 @@ import io.moldau.broker.app.StartProtectionCheck;
 import io.moldau.broker.app.StoredCluster;
 import io.moldau.broker.app.backup.BackupSetup;
 import io.moldau.broker.app.exit.StartupException;
-import io.moldau.broker.app.remote.AwsConventions;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClassifiedSetting;
@@ -81,7 +80,6 @@ record ConfigCheckReport(
             plan.checkCertificate();
             StartProtectionCheck.runOffline(plan.cluster().config());
             AuditSubsystem.check(config);
-            AwsConventions.note(config).ifPresent(cluster::add);
             objectStore = ObjectStoreSetup.probe(config);
             nextObjectStore = ObjectStoreSetup.probeNext(config);
         } catch (IOException unusable) {

@@ -38,11 +38,9 @@ public final class ObjectStoreSettings {
                                     (_, value) -> validateUrl(value, true),
                                     () -> "s3://BUCKET/PREFIX or file:///DIRECTORY"));
 
-    public static final Setting AWS_CONVENTIONS =
-            withoutDefault(
-                    "remote.storage.s3.aws.conventions.enable",
-                    ConfigDef.Type.BOOLEAN,
-                    "Whether all of AWS's variables and profile files, and the proxy variables, supply what is not set. If false, only the variables for the region, a key and a web identity do. If not set, it is true, unless that would change the endpoint or the identity of a cluster that has used its store without them.");
+    /// A removed setting. With `true`, an operator accepts that a node now follows all of AWS's
+    /// variables. Every other use stops the start.
+    public static final String AWS_CONVENTIONS = "remote.storage.s3.aws.conventions.enable";
 
     private static final Setting FILE_TIMEOUT_MS =
             ofInt(
@@ -55,7 +53,6 @@ public final class ObjectStoreSettings {
 
     private static final List<Setting> S3 =
             List.of(
-                    AWS_CONVENTIONS,
                     optionalString(
                             "remote.storage.s3.endpoint",
                             "The URL of the S3 server, such as https://minio.example:9000. If not set, it is that of AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the profile, or else that of Amazon S3 in the region."),

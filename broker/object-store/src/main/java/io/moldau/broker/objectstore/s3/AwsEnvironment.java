@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.profiles.ProfileProperty;
 
@@ -17,39 +16,19 @@ import software.amazon.awssdk.profiles.ProfileProperty;
 /// The SDK would read them from the process by itself. It is given the results instead, so that a
 /// store can ignore them, and a message can name where a value comes from.
 final class AwsEnvironment {
-    /// The variables that apply without AWS's other conventions.
-    private static final Set<String> BASIC =
-            Set.of(
-                    "AWS_REGION",
-                    "AWS_DEFAULT_REGION",
-                    "AWS_ACCESS_KEY_ID",
-                    "AWS_SECRET_ACCESS_KEY",
-                    "AWS_SESSION_TOKEN",
-                    "AWS_WEB_IDENTITY_TOKEN_FILE",
-                    "AWS_ROLE_ARN");
-
     private final S3Settings settings;
     private final Map<String, String> variables;
-    private final boolean followsConventions;
     private @Nullable Map<String, String> profile;
 
     AwsEnvironment(S3Settings settings, Map<String, String> variables) {
         this.settings = settings;
-        this.followsConventions = settings.flag(S3Settings.CONVENTIONS).orElse(true);
-        this.variables = new HashMap<>(variables);
-        if (!followsConventions) {
-            this.variables.keySet().retainAll(BASIC);
-        }
+        this.variables = variables;
     }
 
     AwsEnvironment withoutEndpointVariables() {
         var others = new HashMap<>(variables);
         others.keySet().removeIf(name -> name.startsWith("AWS_ENDPOINT_URL"));
         return new AwsEnvironment(settings, others);
-    }
-
-    boolean followsConventions() {
-        return followsConventions;
     }
 
     Optional<NamedValue> variable(String name) {
@@ -134,7 +113,7 @@ final class AwsEnvironment {
     private Map<String, String> profile() {
         if (profile == null) {
             try {
-                profile = followsConventions ? sharedProfile().properties() : Map.of();
+                profile = sharedProfile().properties();
             } catch (IOException e) {
                 if (settings.text("credentials.file").isEmpty()) {
                     throw new IllegalArgumentException(e.getMessage(), e);

@@ -50,10 +50,6 @@ final class HostSources {
         };
     }
 
-    boolean followsConventions() {
-        return environment.followsConventions();
-    }
-
     String profileSetting() {
         return settings.name(PROFILE);
     }

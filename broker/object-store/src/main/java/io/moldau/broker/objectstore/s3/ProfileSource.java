@@ -78,8 +78,7 @@ final class ProfileSource implements CredentialSource {
         }
         var properties = profile.properties();
         // As in the AWS CLI, the key of a source profile takes precedence over its role.
-        if (!sources.followsConventions()
-                || (visited.size() > 1 && properties.containsKey(AWS_ACCESS_KEY_ID))) {
+        if (visited.size() > 1 && properties.containsKey(AWS_ACCESS_KEY_ID)) {
             return key(profile, properties);
         }
         if (!properties.containsKey(ROLE_ARN)) {
@@ -134,13 +133,10 @@ final class ProfileSource implements CredentialSource {
         if (!properties.containsKey(AWS_ACCESS_KEY_ID)
                 || !properties.containsKey(AWS_SECRET_ACCESS_KEY)) {
             throw new IllegalArgumentException(
-                    "%s has no section [%s] with aws_access_key_id and aws_secret_access_key%s. Add it, or set %s"
+                    "%s has no section [%s] with aws_access_key_id and aws_secret_access_key, with role_arn or with credential_process. Add it, or set %s"
                             .formatted(
                                     profile.files(),
                                     profile.name(),
-                                    sources.followsConventions()
-                                            ? ", with role_arn or with credential_process"
-                                            : "",
                                     sources.profileSetting()));
         }
         return Fixed.of(

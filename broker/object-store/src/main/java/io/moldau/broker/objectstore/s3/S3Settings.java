@@ -6,8 +6,6 @@ import java.util.Optional;
 
 /// Reads one family of settings, by the rest of their names. An empty value counts as not set.
 public final class S3Settings {
-    static final String CONVENTIONS = "aws.conventions.enable";
-
     private final String prefix;
     private final String urlName;
     private final Map<String, String> settings;

@@ -4,101 +4,81 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.CommonSettings;
 import io.moldau.broker.config.definition.ObjectStoreSettings;
 import io.moldau.broker.objectstore.StoreConfig;
+import io.moldau.broker.objectstore.location.StoreRole;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.metadata.ClusterImage;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
 
-/// Keeps an upgrade from changing the endpoint or the identity with which a cluster uses its store.
+/// Keeps an upgrade from changing the endpoint or the identity with which a cluster uses a bucket.
 ///
-/// Releases up to feature level 11 ignored most of AWS's variables and profile properties. Each
-/// node reports to the metadata whether it follows them. One that did not, or that joins nodes that
-/// do not, goes on ignoring them for as long as they would change anything, unless the setting
-/// decides.
+/// Version 0.3.0 ignored most of AWS's variables, and all of a profile but its key. Nodes up to
+/// 0.5.0 could go on doing so, which their reports in the metadata show.
+@NullMarked
 public final class AwsConventions {
-    private static final Logger LOGGER = LoggerFactory.getLogger(AwsConventions.class);
-    private static final String SETTING = ObjectStoreSettings.AWS_CONVENTIONS.name();
-
-    private record Change(String without, String with) {}
+    private static final Set<String> VARIABLES_ALWAYS_READ =
+            Set.of(
+                    "AWS_REGION",
+                    "AWS_DEFAULT_REGION",
+                    "AWS_ACCESS_KEY_ID",
+                    "AWS_SECRET_ACCESS_KEY",
+                    "AWS_SESSION_TOKEN",
+                    "AWS_WEB_IDENTITY_TOKEN_FILE",
+                    "AWS_ROLE_ARN");
 
     private AwsConventions() {}
 
-    /// Returns the config with which a starting node opens its stores.
-    ///
     /// @param image has the reports from before this start
-    public static BrokerConfig decide(BrokerConfig config, ClusterImage image) {
-        if (!CommonSettings.ignoredAwsConventions(config.nodeId(), image)) {
-            return config;
+    /// @throws InvalidSettingException if what the node ignored may now change its access to a
+    ///   bucket, and the operator has not accepted that
+    public static void check(
+            BrokerConfig config, ClusterImage image, Map<String, String> variables) {
+        if (!CommonSettings.ignoredAwsConventions(config.nodeId(), image)
+                || Boolean.parseBoolean(
+                        config.originals().get(ObjectStoreSettings.AWS_CONVENTIONS))) {
+            return;
         }
-        var change =
-                changeOfOwnStore(config)
-                        .or(() ->
-                                sourceUrls(image)
-                                        .flatMap(url ->
-                                                change(
-                                                        config,
-                                                        each -> ObjectStoreSetup.storeAt(url, each))
-                                                        .stream())
-                                        .findFirst());
-        if (change.isEmpty()) {
-            return config;
-        }
-        LOGGER.atWarn()
-                .addKeyValue("kept", change.get().without())
-                .addKeyValue("ignored", change.get().with())
-                .addKeyValue(
-                        "remedy",
-                        "set %s on every node: true to switch, or false to keep this"
-                                .formatted(SETTING))
-                .log(
-                        "AWS's variables or profile would change the object store's endpoint or identity; keeping the previous ones");
-        return config.withoutAwsConventions();
-    }
-
-    /// Returns a note for `moldau check`, which cannot know what the node's cluster has reported.
-    public static Optional<String> note(BrokerConfig config) {
-        return changeOfOwnStore(config)
-                .map(change ->
-                        "AWS's variables or profile select %s. A cluster that has used its store without them keeps %s. Set %s to decide."
-                                .formatted(change.with(), change.without(), SETTING));
-    }
-
-    private static Optional<Change> changeOfOwnStore(BrokerConfig config) {
-        return ObjectStoreSetup.isConfigured(config)
-                ? change(config, each -> ObjectStoreSetup.storeConfig(each).orElseThrow())
-                : Optional.empty();
-    }
-
-    /// The stores that a restore still reads.
-    private static Stream<String> sourceUrls(ClusterImage image) {
+        var settings = ObjectStoreSetup.settingsOf(config);
+        checkStore(StoreRole.OWN, settings.getOrDefault(StoreConfig.URL, ""), settings, variables);
+        // The stores that a restore still reads.
         var state = image.backups().state();
-        return Stream.concat(
-                        Stream.of(state.getRestore().getSource().getUrl()),
-                        state.getInheritancesList().stream().map(each -> each.getSource().getUrl()))
-                .filter(url -> !url.isEmpty())
-                .distinct();
+        checkStore(StoreRole.SOURCE, state.getRestore().getSource().getUrl(), settings, variables);
+        for (var inheritance : state.getInheritancesList()) {
+            checkStore(StoreRole.SOURCE, inheritance.getSource().getUrl(), settings, variables);
+        }
     }
 
-    private static Optional<Change> change(
-            BrokerConfig config, Function<BrokerConfig, StoreConfig> store) {
-        if (config.findBoolean(ObjectStoreSettings.AWS_CONVENTIONS).isPresent()) {
-            return Optional.empty();
+    private static void checkStore(
+            StoreRole role,
+            String url,
+            Map<String, String> settings,
+            Map<String, String> variables) {
+        if (!url.strip().startsWith("s3:")) {
+            return;
         }
-        String without;
+        var alwaysRead = new HashMap<>(variables);
+        alwaysRead.keySet().retainAll(VARIABLES_ALWAYS_READ);
+        var access = access(role, url, settings, variables);
+        boolean namesProfile =
+                settings.keySet().stream().anyMatch(name -> name.contains(".s3.credentials."));
+        if (namesProfile || !access.equals(access(role, url, settings, alwaysRead))) {
+            throw new InvalidSettingException(
+                    "This cluster has used %s without most of AWS's variables and profile properties, which now always apply and select %s. If that is right, start once with --override %s=true. Otherwise remove them from the node's environment or profile first."
+                            .formatted(url, access, ObjectStoreSettings.AWS_CONVENTIONS));
+        }
+    }
+
+    private static String access(
+            StoreRole role,
+            String url,
+            Map<String, String> settings,
+            Map<String, String> variables) {
         try {
-            without = store.apply(config.withoutAwsConventions()).access();
-        } catch (InvalidSettingException | IllegalArgumentException neverWorked) {
-            return Optional.empty();
+            return StoreConfig.of(role, url, settings, variables).access();
+        } catch (IllegalArgumentException invalid) {
+            return "an invalid value (%s)".formatted(invalid.getMessage());
         }
-        String with;
-        try {
-            with = store.apply(config).access();
-        } catch (InvalidSettingException | IllegalArgumentException invalid) {
-            with = "an invalid value (%s)".formatted(invalid.getMessage());
-        }
-        return with.equals(without) ? Optional.empty() : Optional.of(new Change(without, with));
     }
 }

@@ -11,6 +11,7 @@ import io.moldau.broker.objectstore.location.StoreRole;
 import io.moldau.broker.setting.InvalidSettingException;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /// Derives the configuration of the object store from a node's settings, and checks it.
@@ -55,11 +56,15 @@ public final class ObjectStoreSetup {
     }
 
     private static StoreConfig store(StoreRole role, String url, BrokerConfig config) {
+        return StoreConfig.of(role, url, settingsOf(config), System.getenv());
+    }
+
+    static Map<String, String> settingsOf(BrokerConfig config) {
         // Only the defined settings, because a client can add others dynamically.
         var settings = new HashMap<>(config.originals());
         settings.keySet().retainAll(ObjectStoreSettings.ALL.stream().map(Setting::name).toList());
         settings.values().removeIf(String::isBlank);
-        return StoreConfig.of(role, url, settings, System.getenv());
+        return settings;
     }
 
     /// Runs the [StoreProbe] if a store is configured, and returns the store's URL.
