@@ -216,9 +216,7 @@ final class QuorumPeerServices {
     }
 
     private static void reject(
-            AppendRequest request,
-            String failure,
-            StreamObserver<AppendResponse> replies) {
+            AppendRequest request, String failure, StreamObserver<AppendResponse> replies) {
         var reply =
                 AppendResponse.newBuilder()
                         .setCorrelationId(request.getCorrelationId())

@@ -46,11 +46,7 @@ final class FaultyCluster implements AutoCloseable {
     private volatile boolean hasClients;
     private int lastId;
 
-    FaultyCluster(
-            Path dir,
-            int voters,
-            int snapshotThreshold,
-            RunReport report) {
+    FaultyCluster(Path dir, int voters, int snapshotThreshold, RunReport report) {
         this.dir = dir;
         this.snapshotThreshold = snapshotThreshold;
         this.report = report;

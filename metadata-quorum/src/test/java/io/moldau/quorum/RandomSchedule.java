@@ -72,8 +72,7 @@ final class RandomSchedule {
         report.step(
                 "start %s voters, with a snapshot every %s entries"
                         .formatted(voters, snapshotThreshold));
-        try (var cluster =
-                new FaultyCluster(dir, voters, snapshotThreshold, report)) {
+        try (var cluster = new FaultyCluster(dir, voters, snapshotThreshold, report)) {
             new RandomSchedule(cluster, random).run(hasTime);
         }
     }

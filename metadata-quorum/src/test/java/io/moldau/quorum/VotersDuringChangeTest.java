@@ -63,8 +63,7 @@ class VotersDuringChangeTest {
     @Test
     void theOldVotersAreReportedUntilAChangeIsCommitted() {
         try (var cluster =
-                new FaultyCluster(
-                        temp, 4, 20_000, new RunReport(0, new RunReport.Counts()))) {
+                new FaultyCluster(temp, 4, 20_000, new RunReport(0, new RunReport.Counts()))) {
             // given
             cluster.bootstrap();
             cluster.running().forEach(node -> assertThat(node.caughtUp()).succeedsWithin(TIMEOUT));

@@ -9,8 +9,8 @@ import io.moldau.proto.quorum.ForwardGrpc;
 import io.moldau.quorum.common.QuorumUnavailableException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// Forwards batches in a gRPC call while the leader has no `QuorumStream` to this node, because this
-/// node is catching up.
+/// Forwards batches in a gRPC call while the leader has no `QuorumStream` to this node, because
+/// this node is catching up.
 public final class ForwardCall
         implements ForwardingAppender.Connection, StreamObserver<AppendResponse> {
     private final ForwardingAppender appender;

@@ -69,7 +69,8 @@ class BrokerOnlyPlacementTest {
     private void reportDirectories(int node) {
         var resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(node));
         var report =
-                MetadataCommand.ConfigChange.set(NodeReports.key(CordonedLogDirs.DIRECTORIES), "/data");
+                MetadataCommand.ConfigChange.set(
+                        NodeReports.key(CordonedLogDirs.DIRECTORIES), "/data");
         image =
                 Images.after(
                         new MetadataCommand.AlterConfigs(resource, List.of(report), false), image);

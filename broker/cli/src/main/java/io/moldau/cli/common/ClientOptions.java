@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
 public final class ClientOptions {
     static final String CLIENT_ID = "moldau-cli";
 
-
     /// The option that selects a profile, which supplies defaults for the other options.
     public static final String PROFILE = "--profile";
 

@@ -62,7 +62,10 @@ record ListenerProbe(InetSocketAddress address, @Nullable SSLContext tls) {
     AbstractResponse send(AbstractRequest request) throws IOException {
         var header =
                 new RequestHeader(
-                        request.apiKey(), request.version(), ClientOptions.CLIENT_ID, CORRELATION_ID);
+                        request.apiKey(),
+                        request.version(),
+                        ClientOptions.CLIENT_ID,
+                        CORRELATION_ID);
         var body = request.serializeWithHeader(header);
         var frame = ByteBuffer.allocate(Integer.BYTES + body.remaining());
         frame.putInt(body.remaining()).put(body);

@@ -171,7 +171,8 @@ public final class ClientProtectionRules {
     }
 
     private static Optional<ClientProtection> reportOf(int nodeId, ClusterImage image) {
-        return Optional.ofNullable(NodeReports.value(nodeId, REPORT, image)).map(ClientProtection::parse);
+        return Optional.ofNullable(NodeReports.value(nodeId, REPORT, image))
+                .map(ClientProtection::parse);
     }
 
     /// Returns the command with which a broker reports its protection; empty if the metadata has

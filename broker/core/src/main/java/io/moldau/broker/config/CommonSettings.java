@@ -135,7 +135,8 @@ public final class CommonSettings {
     /// Returns the dynamic config of one node, without its report and without [#ELECTION_SETTINGS].
     static Map<String, String> perBrokerConfig(int node, ClusterImage image) {
         Map<String, String> changed = new HashMap<>(image.configs(NodeReports.resource(node)));
-        changed.keySet().removeIf(name -> NodeReports.isReport(name) || ELECTION_SETTINGS.contains(name));
+        changed.keySet()
+                .removeIf(name -> NodeReports.isReport(name) || ELECTION_SETTINGS.contains(name));
         return Map.copyOf(changed);
     }
 
@@ -288,7 +289,8 @@ public final class CommonSettings {
 
     /// Returns true if any node has reported an authorizer.
     static boolean anyNodeHasAuthorizer(ClusterImage image) {
-        return image.nodes().keySet().stream().anyMatch(id -> hasAuthorizer(NodeReports.of(id, image)));
+        return image.nodes().keySet().stream()
+                .anyMatch(id -> hasAuthorizer(NodeReports.of(id, image)));
     }
 
     /// Returns true if a listener of the node required a client certificate at its last start, or
@@ -313,8 +315,8 @@ public final class CommonSettings {
                         ? Set.of(self)
                         : image.nodes().keySet();
         return nodes.stream()
-                .anyMatch(
-                        id -> STORE_WITHOUT_CONVENTIONS.equals(NodeReports.of(id, image).get(HAS_STORE)));
+                .anyMatch(id ->
+                        STORE_WITHOUT_CONVENTIONS.equals(NodeReports.of(id, image).get(HAS_STORE)));
     }
 
     /// Returns the running brokers that have not reported an object store, in order.
@@ -367,7 +369,8 @@ public final class CommonSettings {
         var reports = new ArrayList<AlterConfigs>();
         NodeReports.update(self, names, values, image).ifPresent(reports::add);
         for (int node : image.nodes().keySet()) {
-            var perBroker = subset(List.of(MIN_ISR, UNCLEAN), image.configs(NodeReports.resource(node)));
+            var perBroker =
+                    subset(List.of(MIN_ISR, UNCLEAN), image.configs(NodeReports.resource(node)));
             if (!perBroker.isEmpty()) {
                 var deletions = perBroker.keySet().stream().map(ConfigChange::delete).toList();
                 reports.add(new AlterConfigs(NodeReports.resource(node), deletions, false));

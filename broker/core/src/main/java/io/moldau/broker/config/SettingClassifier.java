@@ -117,7 +117,8 @@ final class SettingClassifier {
         }
         if (key.endsWith(".s3.aws.conventions.enable") && !value.isBlank()) {
             // For another store, any value kept it from sharing the settings of the cluster's own.
-            return key.equals(ObjectStoreSettings.AWS_CONVENTIONS) && Boolean.parseBoolean(value.strip())
+            return key.equals(ObjectStoreSettings.AWS_CONVENTIONS)
+                            && Boolean.parseBoolean(value.strip())
                     ? SettingEffect.ignored(
                             "was removed, because AWS's variables and profiles always apply: delete it after this start")
                     : SettingEffect.refused(

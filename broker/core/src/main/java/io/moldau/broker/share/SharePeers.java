@@ -78,7 +78,9 @@ public final class SharePeers {
                 .handle((response, failure) ->
                         failure == null
                                 ? Optional.of(response.getError()).filter(error -> !error.isEmpty())
-                                : Optional.of("the leader of partition %s is not available".formatted(partition)));
+                                : Optional.of(
+                                        "the leader of partition %s is not available"
+                                                .formatted(partition)));
     }
 
     private CompletableFuture<Optional<String>> appendLocally(

@@ -160,8 +160,7 @@ final class ClusterServices implements Subsystem, AutoCloseable {
 
         PeerClusterAccess(PeerLink peers) {
             this.transport =
-                    new PlainTransport(
-                            peers.server(), peers.channels(), replicaManager.shards());
+                    new PlainTransport(peers.server(), peers.channels(), replicaManager.shards());
         }
 
         @Override

@@ -82,7 +82,11 @@ final class SettingsReport {
         var commands = new ArrayList<>(roleChanges);
         commands.addAll(changes());
         if (node.config().hasAuthorizer()) {
-            NodeReports.update(node.nodeId(), HOST_PATTERNS, incarnation.toString(), node.quorum().image())
+            NodeReports.update(
+                            node.nodeId(),
+                            HOST_PATTERNS,
+                            incarnation.toString(),
+                            node.quorum().image())
                     .ifPresent(commands::add);
         }
         return commands;

@@ -111,7 +111,10 @@ class AwsConventionsTest {
     /// Stores the report of version 0.3.0.
     private static void reportIgnoredConventions(BrokerNode node) throws Exception {
         var report = NodeReports.update(node.nodeId(), "has.object.store", "true", node.image());
-        var quorum = ReflectionSupport.tryToReadFieldValue(BrokerNode.class.getDeclaredField("quorum"), node).get();
+        var quorum =
+                ReflectionSupport.tryToReadFieldValue(
+                                BrokerNode.class.getDeclaredField("quorum"), node)
+                        .get();
         ((MetadataQuorum) quorum).submit(report.orElseThrow()).join();
     }
 

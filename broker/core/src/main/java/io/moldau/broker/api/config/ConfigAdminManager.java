@@ -44,6 +44,7 @@ public final class ConfigAdminManager {
     /// them.
 
     private final MetadataAccess metadata;
+
     private final Supplier<BrokerConfig> settings;
     private final ConfigResourceValidator resourceValidator;
     private final RuntimeLoggerManager loggers;

@@ -25,10 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The ACLs of the built-in authorizer, which are stored in the cluster metadata. A change is
 /// acknowledged when every live node enforces it.
-///
-/// @param nodeId the id of this node
-public record MetadataAclStore(
-        MetadataAccess metadata, boolean isEnforced, AccessChanges changes)
+public record MetadataAclStore(MetadataAccess metadata, boolean isEnforced, AccessChanges changes)
         implements AclStore {
     /// Overlapping filters each delete and report the same ACL. This limits how far the matches of
     /// one request may exceed the number of ACLs.

@@ -27,8 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class AclHandlersTest {
     private final HandlerFixture fixture = new HandlerFixture();
-    private final MetadataAclStore aclStore =
-            new MetadataAclStore(fixture.metadata, true);
+    private final MetadataAclStore aclStore = new MetadataAclStore(fixture.metadata, true);
 
     private void enableSecurityFeatureLevel() {
         var _ =

@@ -54,8 +54,7 @@ final class CredentialSources {
                                                 Role.SESSION_NAME_DEFAULT),
                                         Path.of(file),
                                         settings.name(TOKEN_FILE))));
-        boolean namesProfile = settings.text(PROFILE).isPresent()
-                        && sources.isEmpty();
+        boolean namesProfile = settings.text(PROFILE).isPresent() && sources.isEmpty();
         if (settings.text(FILE).isPresent() || namesProfile) {
             sources.put(settings.text(FILE).isPresent() ? FILE : PROFILE, profile());
         }

@@ -134,10 +134,7 @@ final class ProfileSource implements CredentialSource {
                 || !properties.containsKey(AWS_SECRET_ACCESS_KEY)) {
             throw new IllegalArgumentException(
                     "%s has no section [%s] with aws_access_key_id and aws_secret_access_key, with role_arn or with credential_process. Add it, or set %s"
-                            .formatted(
-                                    profile.files(),
-                                    profile.name(),
-                                    sources.profileSetting()));
+                            .formatted(profile.files(), profile.name(), sources.profileSetting()));
         }
         return Fixed.of(
                 properties.get(AWS_ACCESS_KEY_ID),
