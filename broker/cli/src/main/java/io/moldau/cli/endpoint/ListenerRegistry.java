@@ -12,9 +12,9 @@ import io.moldau.broker.admin.model.SchemaModel.RegistryRequest;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.RequestBinding;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryTransport;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
-import io.moldau.broker.records.registry.SchemaRegistry;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.EnvelopeClient;
@@ -78,7 +78,7 @@ public final class ListenerRegistry implements RegistryTransport {
             var reply =
                     request(
                             page("GET", "schemas/types", null),
-                            System.nanoTime() + SchemaRegistry.TIMEOUT.toNanos());
+                            System.nanoTime() + CachingRegistryClient.TIMEOUT.toNanos());
             known = reply.error() == null;
             exists = known;
         }

@@ -4,7 +4,7 @@ import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.Encoder;
 import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.file.InputRecord;
-import io.moldau.broker.records.registry.SchemaRegistry;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.schema.AvroBytes;
 import io.moldau.cli.common.CliException;
@@ -50,12 +50,13 @@ final class EncodingOptions {
     private boolean hasNoticedBase64;
 
     /// See [FormatOptions#registry].
-    SchemaRegistry registry(Properties properties) {
+    CachingRegistryClient registry(Properties properties) {
         return formats.registry(properties);
     }
 
     /// @param notices receives a line if the input may have been misread
-    InputRecord.Encoders encoders(String topic, SchemaRegistry registry, Consumer<String> notices) {
+    InputRecord.Encoders encoders(
+            String topic, CachingRegistryClient registry, Consumer<String> notices) {
         var encoders =
                 new InputRecord.Encoders(
                         encoder(
@@ -87,7 +88,7 @@ final class EncodingOptions {
 
     private static Encoder encoder(
             CodecOptions options,
-            SchemaRegistry registry,
+            CachingRegistryClient registry,
             String topic,
             @Nullable Integer schemaId,
             @Nullable String subject) {
@@ -117,7 +118,7 @@ final class EncodingOptions {
     }
 
     private static TopicSchemas schemas(
-            SchemaRegistry registry, String topic, CodecOptions options) {
+            CachingRegistryClient registry, String topic, CodecOptions options) {
         return new TopicSchemas(registry, topic, options.part().label(), () -> true, null);
     }
 

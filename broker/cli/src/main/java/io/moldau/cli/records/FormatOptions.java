@@ -3,8 +3,8 @@ package io.moldau.cli.records;
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.RecordPart;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
-import io.moldau.broker.records.registry.SchemaRegistry;
 import io.moldau.broker.records.schema.SchemaFiles;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.ListenerRegistry;
@@ -129,15 +129,15 @@ final class FormatOptions {
     /// only when a schema is needed.
     ///
     /// @param properties the client settings
-    SchemaRegistry registry(Properties properties) {
+    CachingRegistryClient registry(Properties properties) {
         var settings = new HashMap<String, String>();
         properties.forEach((name, value) -> settings.put(name.toString(), value.toString()));
         if (registryUrl != null) {
             settings.put(RegistryConfig.URL, registryUrl);
         }
         return RegistryConfig.of(settings)
-                .map(SchemaRegistry::new)
-                .orElseGet(() -> new SchemaRegistry(new ListenerRegistry(properties)));
+                .map(CachingRegistryClient::new)
+                .orElseGet(() -> new CachingRegistryClient(new ListenerRegistry(properties)));
     }
 
     static CliException noSchema(CodecOptions options) {

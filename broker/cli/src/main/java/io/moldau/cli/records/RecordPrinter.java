@@ -11,9 +11,9 @@ import io.moldau.broker.records.file.RecordCsv;
 import io.moldau.broker.records.file.RecordJson;
 import io.moldau.broker.records.filter.RecordSelector;
 import io.moldau.broker.records.filter.Verdict;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.SchemaLookupException;
-import io.moldau.broker.records.registry.SchemaRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.ValueBudget;
@@ -50,7 +50,7 @@ final class RecordPrinter {
     private final Format format;
     private final RecordFormat text;
     private final RecordSelector selector;
-    private final SchemaRegistry registry;
+    private final CachingRegistryClient registry;
     private final Map<RecordPart, CodecOptions> options = new EnumMap<>(RecordPart.class);
     private final Map<String, RecordView.Decoders> decodersByTopic = new HashMap<>();
 
@@ -74,7 +74,7 @@ final class RecordPrinter {
             RecordFormat text,
             RecordSelector selector,
             FormatOptions formats,
-            SchemaRegistry registry) {
+            CachingRegistryClient registry) {
         this.session = session;
         this.format = format;
         this.text = text;
@@ -146,7 +146,7 @@ final class RecordPrinter {
     private boolean onSlowRegistry() {
         notice(
                 "The schema registry has not responded yet; waiting for up to %s s."
-                        .formatted(SchemaRegistry.TIMEOUT.toSeconds()));
+                        .formatted(CachingRegistryClient.TIMEOUT.toSeconds()));
         return true;
     }
 

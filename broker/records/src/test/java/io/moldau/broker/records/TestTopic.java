@@ -14,8 +14,8 @@ import io.moldau.broker.records.file.JsonRecordReader;
 import io.moldau.broker.records.file.RecordCsv;
 import io.moldau.broker.records.file.RecordJson;
 import io.moldau.broker.records.file.RecordReader;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
-import io.moldau.broker.records.registry.SchemaRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.testing.StandInRegistry;
 import java.io.ByteArrayInputStream;
@@ -30,9 +30,9 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /// Exports and imports the values of a topic with a registry, as the commands do.
-public record TestTopic(String name, SchemaRegistry registry) {
-    public static SchemaRegistry clientOf(StandInRegistry server) {
-        return new SchemaRegistry(
+public record TestTopic(String name, CachingRegistryClient registry) {
+    public static CachingRegistryClient clientOf(StandInRegistry server) {
+        return new CachingRegistryClient(
                 RegistryConfig.of(Map.of(RegistryConfig.URL, server.url())).orElseThrow());
     }
 

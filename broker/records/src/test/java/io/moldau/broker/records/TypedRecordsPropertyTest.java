@@ -7,7 +7,7 @@ import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.filter.RecordSelector;
 import io.moldau.broker.records.filter.Verdict;
-import io.moldau.broker.records.registry.SchemaRegistry;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.text.Json;
 import io.moldau.testing.StandInRegistry;
@@ -32,7 +32,7 @@ class TypedRecordsPropertyTest {
     private static final List<String> OPERATORS = List.of("<", "<=", "==", "!=", ">=", ">");
 
     private static StandInRegistry server;
-    private static SchemaRegistry registry;
+    private static CachingRegistryClient registry;
     private static int ids;
 
     /// @param copy has the same schemas under other ids, in another context

@@ -15,8 +15,8 @@ import io.moldau.broker.records.codec.Decoder;
 import io.moldau.broker.records.codec.Encoder;
 import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
-import io.moldau.broker.records.registry.SchemaRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordCodecs {
     private final Map<String, String> settings = new HashMap<>();
     private final @Nullable LocalRegistry own;
-    private @Nullable SchemaRegistry registry;
+    private @Nullable CachingRegistryClient registry;
 
     /// @param own is used unless the settings name another registry
     public RecordCodecs(BrokerConfig config, @Nullable LocalRegistry own) {
@@ -42,15 +42,15 @@ public final class RecordCodecs {
                 .retainAll(SchemaRegistrySettings.ALL.stream().map(Setting::name).toList());
     }
 
-    private synchronized @Nullable SchemaRegistry registry() {
+    private synchronized @Nullable CachingRegistryClient registry() {
         if (registry == null) {
             registry =
                     RegistryConfig.of(settings)
-                            .map(SchemaRegistry::new)
+                            .map(CachingRegistryClient::new)
                             .orElseGet(() ->
                                     own == null
                                             ? null
-                                            : new SchemaRegistry(new LocalTransport(own)));
+                                            : new CachingRegistryClient(new LocalTransport(own)));
         }
         return registry;
     }
@@ -95,7 +95,7 @@ public final class RecordCodecs {
 
     private static TopicSchemas schemas(
             ApiCall call,
-            SchemaRegistry registry,
+            CachingRegistryClient registry,
             String topic,
             RecordPart part,
             boolean waitsForRegistry) {
@@ -119,7 +119,7 @@ public final class RecordCodecs {
                 : !call.permitted(AclOperation.READ, ResourceType.TOPIC, topics).isEmpty();
     }
 
-    private SchemaRegistry requireRegistry(DataFormat format) {
+    private CachingRegistryClient requireRegistry(DataFormat format) {
         var configured = registry();
         if (configured == null) {
             throw ApiException.invalid(

@@ -33,7 +33,7 @@ public final class TopicSchemas {
 
     public record Registered(int id, Schema schema) {}
 
-    private final SchemaRegistry registry;
+    private final CachingRegistryClient registry;
     private final String topic;
     private final String part;
     private final String subject;
@@ -51,7 +51,7 @@ public final class TopicSchemas {
     /// @param mayUseOthers whether the user may use a schema of these other topics, or for an empty
     ///   list any schema. Null if the registry's login is the user's own.
     public TopicSchemas(
-            SchemaRegistry registry,
+            CachingRegistryClient registry,
             String topic,
             String part,
             BooleanSupplier keepWaiting,

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.TestTopic;
-import io.moldau.broker.records.registry.SchemaRegistry;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,7 +24,7 @@ class FormatGuessTest {
             "{\"type\":\"record\",\"name\":\"a.Named\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}]}";
 
     private static StandInRegistry server;
-    private static SchemaRegistry registry;
+    private static CachingRegistryClient registry;
 
     @BeforeAll
     static void start() throws IOException {

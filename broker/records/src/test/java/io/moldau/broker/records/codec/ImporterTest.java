@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.records.TestTopic;
-import io.moldau.broker.records.registry.SchemaRegistry;
+import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ class ImporterTest {
     private static final byte[] CANCELLED = framed(2, new byte[] {4});
 
     private static StandInRegistry server;
-    private static SchemaRegistry registry;
+    private static CachingRegistryClient registry;
     private static TestTopic events;
 
     @BeforeAll

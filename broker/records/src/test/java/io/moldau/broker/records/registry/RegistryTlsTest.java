@@ -78,7 +78,7 @@ class RegistryTlsTest {
         if (value == null) {
             settings.remove("schema.registry.ssl.truststore.type");
         }
-        try (var registry = new SchemaRegistry(RegistryConfig.of(settings).orElseThrow())) {
+        try (var registry = new CachingRegistryClient(RegistryConfig.of(settings).orElseThrow())) {
             return registry.schema(1, "a-value", () -> true).typeNames();
         }
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 public final class CheckLimitException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    CheckLimitException(String message) {
+    public CheckLimitException(String message) {
         super(message, null, false, false);
     }
 }

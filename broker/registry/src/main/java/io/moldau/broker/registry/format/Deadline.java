@@ -21,11 +21,11 @@ public final class Deadline {
     }
 
     /// Counts a small piece of work.
-    void step() {
+    public void step() {
         step(1);
     }
 
-    void step(int count) {
+    public void step(int count) {
         steps += count;
         if (steps >= STEPS_PER_TURN) {
             steps = 0;
@@ -35,7 +35,7 @@ public final class Deadline {
 
     /// Also yields, because nothing preempts a virtual thread.
     @SuppressWarnings("ThreadPriorityCheck")
-    void check() {
+    public void check() {
         if (clock.monotonicNanos() - endNanos > 0) {
             throw new CheckLimitException(
                     "Checking the schema takes longer than the limit of %s s. Simplify it, or set the subject's compatibility to NONE or to a level that is not transitive."

@@ -14,7 +14,7 @@ public record Incompatibility(String location, String rule) {
     private static final int LOCATION_CHARS_MAX = 200;
 
     /// Appends to a location, and keeps its end if it is long.
-    static String within(String location, String suffix) {
+    public static String within(String location, String suffix) {
         var path = location + suffix;
         return path.length() <= LOCATION_CHARS_MAX
                 ? path

@@ -8,12 +8,12 @@ import org.jspecify.annotations.NullMarked;
 public final class InvalidSchemaException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    InvalidSchemaException(String message) {
+    public InvalidSchemaException(String message) {
         super(message, null, false, false);
     }
 
     /// @param context a sentence without its period, which the library's reason completes
-    static InvalidSchemaException of(String context, Throwable cause) {
+    public static InvalidSchemaException of(String context, Throwable cause) {
         return new InvalidSchemaException(
                 String.valueOf(CodecException.of(context, cause).getMessage()));
     }

@@ -46,7 +46,7 @@ public final class JsonTrees {
     }
 
     /// Avro's parser also accepts comments.
-    static JsonNode parseWithComments(String text) {
+    public static JsonNode parseWithComments(String text) {
         return parse(MAPPER.reader().with(JsonReadFeature.ALLOW_JAVA_COMMENTS), text);
     }
 
@@ -78,7 +78,7 @@ public final class JsonTrees {
     }
 
     /// Returns a copy whose objects have their members in the order of their names.
-    static JsonNode sorted(JsonNode node) {
+    public static JsonNode sorted(JsonNode node) {
         if (node.isArray()) {
             var copy = JsonNodeFactory.instance.arrayNode();
             node.forEach(element -> copy.add(sorted(element)));

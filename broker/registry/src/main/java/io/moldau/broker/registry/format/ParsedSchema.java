@@ -3,12 +3,11 @@ package io.moldau.broker.registry.format;
 import io.moldau.proto.registry.SchemaType;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import org.jspecify.annotations.NullMarked;
 
 /// A valid schema, with those that it refers to.
 @NullMarked
-public sealed interface ParsedSchema permits AvroSchema, ProtobufSchema, JsonSchema {
+public interface ParsedSchema {
     /// For the braces and brackets of a schema's text.
     int DEPTH_MAX = 200;
 
@@ -19,28 +18,6 @@ public sealed interface ParsedSchema permits AvroSchema, ProtobufSchema, JsonSch
         if (chars > NAME_CHARS_MAX) {
             throw new InvalidSchemaException(
                     "A name is longer than %s characters.".formatted(NAME_CHARS_MAX));
-        }
-    }
-
-    /// @param references the texts of the schemas that it refers to, directly or not, by name. Each
-    ///   follows those that it refers to.
-    /// @throws InvalidSchemaException if the text or a reference is invalid
-    static ParsedSchema parse(
-            SchemaType type,
-            String text,
-            SequencedMap<String, String> references,
-            Deadline deadline) {
-        deadline.check();
-        try {
-            return switch (type) {
-                case AVRO -> AvroSchema.parse(text, references);
-                case PROTOBUF -> ProtobufSchema.parse(text, references, deadline);
-                case JSON -> JsonSchema.parse(text, references, deadline);
-                case UNRECOGNIZED ->
-                        throw new InvalidSchemaException("The type of the schema is unknown.");
-            };
-        } catch (StackOverflowError tooDeep) {
-            throw InvalidSchemaException.of("The schema is invalid", tooDeep);
         }
     }
 
@@ -71,17 +48,9 @@ public sealed interface ParsedSchema permits AvroSchema, ProtobufSchema, JsonSch
     /// Applies the rules for a new schema that one from another registry need not meet.
     default void validate(Deadline deadline) {}
 
-    /// Returns why this schema cannot read all data that was written with `writer`.
+    /// Returns why this schema cannot read all data that was written with `writer`. Each type
+    /// overrides this for writers of the same type.
     default List<Incompatibility> problemsReading(ParsedSchema writer, Deadline deadline) {
-        if (this instanceof AvroSchema reader && writer instanceof AvroSchema avro) {
-            return new AvroCheck(deadline).run(reader.schema(), avro.schema());
-        }
-        if (this instanceof ProtobufSchema reader && writer instanceof ProtobufSchema protobuf) {
-            return new ProtobufCheck(deadline).run(reader.file(), protobuf.file());
-        }
-        if (this instanceof JsonSchema reader && writer instanceof JsonSchema json) {
-            return new JsonCheck(reader, json, deadline).run();
-        }
         return List.of(
                 new Incompatibility(
                         "the schema",

@@ -47,7 +47,7 @@ public final class References {
         var all = new References(registry);
         all.chars = text.length();
         all.add(type, references);
-        return ParsedSchema.parse(type, text, all.texts, deadline);
+        return SchemaFormats.parse(type, text, all.texts, deadline);
     }
 
     /// Of two references with one name, the first counts, as in the clients.

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.StructProto;
 import com.google.protobuf.TypeProto;
+import io.moldau.broker.registry.format.protobuf.ParsedProtobufSchema;
 import io.moldau.env.Clock;
 import io.moldau.proto.registry.Registry;
 import io.moldau.proto.registry.SchemaType;
@@ -136,7 +137,7 @@ class ParsedSchemaTest {
         var written = protobuf(text.formatted("map<string, string> m = 1;"));
 
         assertThat(
-                        ((ProtobufSchema) protobuf(compiled.canonicalText()))
+                        ((ParsedProtobufSchema) protobuf(compiled.canonicalText()))
                                 .file()
                                 .getMessageTypes()
                                 .getFirst()

@@ -1,5 +1,6 @@
 package io.moldau.broker.registry.format;
 
+import io.moldau.broker.registry.subject.SchemaFormats;
 import io.moldau.env.Clock;
 import io.moldau.proto.registry.SchemaType;
 import java.time.Duration;
@@ -8,34 +9,34 @@ import java.util.List;
 import java.util.Random;
 
 /// Parses schemas in which `'` stands for `"`.
-final class TestSchemas {
+public final class TestSchemas {
     private TestSchemas() {}
 
-    static Deadline deadline() {
+    public static Deadline deadline() {
         return new Deadline(Clock.system(), Duration.ofMinutes(5));
     }
 
     /// @param references names and texts in turn
-    static ParsedSchema parse(SchemaType type, String text, String... references) {
+    public static ParsedSchema parse(SchemaType type, String text, String... references) {
         var byName = new LinkedHashMap<String, String>();
         for (int i = 0; i < references.length; i += 2) {
             byName.put(references[i], references[i + 1].replace('\'', '"'));
         }
-        return ParsedSchema.parse(type, text.replace('\'', '"'), byName, deadline());
+        return SchemaFormats.parse(type, text.replace('\'', '"'), byName, deadline());
     }
 
-    static List<Incompatibility> problems(ParsedSchema reader, ParsedSchema writer) {
+    public static List<Incompatibility> problems(ParsedSchema reader, ParsedSchema writer) {
         return reader.problemsReading(writer, deadline());
     }
 
     @SafeVarargs
-    static <T> T any(Random random, T... choices) {
+    public static <T> T any(Random random, T... choices) {
         return choices[random.nextInt(choices.length)];
     }
 
     /// Repeats the choices of another seed, except for a few. A generator then returns a similar
     /// schema.
-    static Random similar(long seed, long variation) {
+    public static Random similar(long seed, long variation) {
         var changes = new Random(variation);
         return new Random(seed) {
             private static final long serialVersionUID = 1;

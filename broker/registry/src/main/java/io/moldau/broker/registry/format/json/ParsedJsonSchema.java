@@ -1,6 +1,10 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.Incompatibility;
+import io.moldau.broker.registry.format.JsonTrees;
+import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.proto.registry.SchemaType;
 import java.util.ArrayDeque;
 import java.util.IdentityHashMap;
@@ -15,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A JSON Schema of the drafts 4 to 2020-12. Its canonical text has no white space.
 @NullMarked
-record JsonSchema(String canonicalText, JsonNode root, JsonReferences references)
+public record ParsedJsonSchema(String canonicalText, JsonNode root, JsonReferences references)
         implements ParsedSchema {
     private static final Set<String> ANNOTATIONS = Set.of("title", "description", "$comment");
 
-    static JsonSchema parse(
+    public static ParsedJsonSchema parse(
             String text, SequencedMap<String, String> references, Deadline deadline) {
         var root = JsonTrees.parse(text);
-        return new JsonSchema(
+        return new ParsedJsonSchema(
                 root.toString(), root, new JsonReferences(root, references, deadline));
     }
 
@@ -32,13 +36,20 @@ record JsonSchema(String canonicalText, JsonNode root, JsonReferences references
     }
 
     @Override
+    public List<Incompatibility> problemsReading(ParsedSchema writer, Deadline deadline) {
+        return writer instanceof ParsedJsonSchema json
+                ? new JsonCheck(this, json, deadline).run()
+                : ParsedSchema.super.problemsReading(writer, deadline);
+    }
+
+    @Override
     public String normalizedText() {
         return JsonTrees.sorted(JsonTrees.parse(canonicalText)).toString();
     }
 
     /// Returns true if a part of this schema and one of another differ only in annotations, as do
     /// the parts that they refer to.
-    boolean isEquivalent(JsonNode own, JsonSchema other, JsonNode theirs, Deadline deadline) {
+    boolean isEquivalent(JsonNode own, ParsedJsonSchema other, JsonNode theirs, Deadline deadline) {
         var followed = new IdentityHashMap<JsonNode, JsonNode>();
         for (var pending = new ArrayDeque<>(List.of(List.of(own, theirs))); !pending.isEmpty(); ) {
             deadline.step();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SchemaRegistryTest {
+class CachingRegistryClientTest {
     private static final String REFERENCE =
             "[{\"name\":\"Part\",\"subject\":\"%s\",\"version\":1}]";
     private static final Pattern TOKEN = Pattern.compile("\"[^\"]*\"|[\\w.]+|\\S");
@@ -48,7 +48,7 @@ class SchemaRegistryTest {
             List.of(200, 302, 400, 401, 403, 404, 422, 429, 500);
 
     private StandInRegistry server;
-    private SchemaRegistry registry;
+    private CachingRegistryClient registry;
 
     @BeforeEach
     void start() throws IOException {

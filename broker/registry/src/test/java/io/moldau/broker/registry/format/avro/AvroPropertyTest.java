@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.avro;
 
 import static io.moldau.broker.registry.format.TestSchemas.any;
 import static io.moldau.broker.registry.format.TestSchemas.parse;
@@ -82,8 +82,8 @@ class AvroPropertyTest {
                 .formatted(name, String.join(",", fields));
     }
 
-    private static AvroSchema schema(Random random) {
-        return (AvroSchema) parse(SchemaType.AVRO, record(random, "", 1));
+    private static ParsedAvroSchema schema(Random random) {
+        return (ParsedAvroSchema) parse(SchemaType.AVRO, record(random, "", 1));
     }
 
     private static Object value(Schema schema, Random random, int depth) {

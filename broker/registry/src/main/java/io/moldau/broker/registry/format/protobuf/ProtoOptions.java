@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -16,6 +16,7 @@ import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 import io.moldau.broker.records.schema.ProtoFiles;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;

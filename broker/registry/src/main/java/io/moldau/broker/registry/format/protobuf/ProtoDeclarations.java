@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import static io.moldau.broker.registry.format.TestSchemas.any;
 import static io.moldau.broker.registry.format.TestSchemas.parse;
@@ -60,8 +60,8 @@ class ProtobufPropertyTest {
         return plain + (oneOf.isEmpty() ? "" : "oneof choice { " + oneOf + "}");
     }
 
-    private static ProtobufSchema schema(String text) {
-        return (ProtobufSchema) parse(SchemaType.PROTOBUF, text);
+    private static ParsedProtobufSchema schema(String text) {
+        return (ParsedProtobufSchema) parse(SchemaType.PROTOBUF, text);
     }
 
     /// Sets each field, in a random order, to 1 in its type.

@@ -1,13 +1,19 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.ExtensionRegistry;
-import io.moldau.broker.registry.format.ProtoPrinter.Style;
+import io.moldau.broker.registry.format.CheckLimitException;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.Incompatibility;
+import io.moldau.broker.registry.format.InvalidSchemaException;
+import io.moldau.broker.registry.format.ParsedSchema;
+import io.moldau.broker.registry.format.protobuf.ProtoPrinter.Style;
 import io.moldau.proto.registry.SchemaType;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.NullMarked;
@@ -20,11 +26,11 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @param extensions the custom options that the file can use
 @NullMarked
-record ProtobufSchema(
+public record ParsedProtobufSchema(
         FileDescriptor file, ExtensionRegistry extensions, String canonicalText, boolean isVerbatim)
         implements ParsedSchema {
     @SuppressWarnings("CatchingUnchecked") // The parser has no exception of its own.
-    static ProtobufSchema parse(
+    public static ParsedProtobufSchema parse(
             String source, SequencedMap<String, String> references, Deadline deadline) {
         var linker = new ProtoLinker(references, deadline);
         try {
@@ -36,7 +42,7 @@ record ProtobufSchema(
                             || (text.contains("\\")
                                     && !print(linker.link(ProtoLinker.ROOT, printed).file())
                                             .equals(printed));
-            return new ProtobufSchema(
+            return new ParsedProtobufSchema(
                     linked.file(),
                     ProtoOptions.extensionsOf(linked.file()),
                     isVerbatim ? text : printed,
@@ -60,6 +66,13 @@ record ProtobufSchema(
     @Override
     public SchemaType type() {
         return SchemaType.PROTOBUF;
+    }
+
+    @Override
+    public List<Incompatibility> problemsReading(ParsedSchema writer, Deadline deadline) {
+        return writer instanceof ParsedProtobufSchema protobuf
+                ? new ProtobufCheck(deadline).run(file, protobuf.file)
+                : ParsedSchema.super.problemsReading(writer, deadline);
     }
 
     @Override

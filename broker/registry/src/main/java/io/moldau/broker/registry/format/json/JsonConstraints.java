@@ -1,6 +1,7 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.moldau.broker.registry.format.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,8 +1,9 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,10 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import io.moldau.broker.registry.format.InvalidSchemaException;
+import io.moldau.broker.registry.format.ParsedSchema;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
@@ -6,6 +6,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.Incompatibility;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,8 +1,13 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.avro;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.Incompatibility;
+import io.moldau.broker.registry.format.InvalidSchemaException;
+import io.moldau.broker.registry.format.JsonTrees;
+import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.proto.registry.SchemaType;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -19,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 /// An Avro schema. Its canonical text is what Avro's library writes, with the types of references
 /// as names. Avro's own "parsing canonical form" would drop defaults and logical types.
 @NullMarked
-record AvroSchema(Schema schema, String canonicalText) implements ParsedSchema {
+public record ParsedAvroSchema(Schema schema, String canonicalText) implements ParsedSchema {
     @SuppressWarnings({
         "deprecation",
         "CatchingUnchecked"
     }) // No other method leaves out known types.
-    static AvroSchema parse(String text, SequencedMap<String, String> references) {
+    public static ParsedAvroSchema parse(String text, SequencedMap<String, String> references) {
         var tree = JsonTrees.parseWithComments(text);
         checkNameLengths(tree);
         // The library's validation of defaults can take exponential time; see `validate`.
@@ -32,7 +37,7 @@ record AvroSchema(Schema schema, String canonicalText) implements ParsedSchema {
         try {
             var known = references.values().stream().distinct().map(parser::parse).toList();
             var schema = parser.parse(text);
-            return new AvroSchema(schema, schema.toString(known, false));
+            return new ParsedAvroSchema(schema, schema.toString(known, false));
         } catch (RuntimeException invalid) {
             var name = tree.has("type") ? tree.path("type") : tree;
             if (name.isTextual()
@@ -52,12 +57,19 @@ record AvroSchema(Schema schema, String canonicalText) implements ParsedSchema {
                             node.path("name").asText().length(),
                             node.path("namespace").asText().length()));
         }
-        node.forEach(AvroSchema::checkNameLengths);
+        node.forEach(ParsedAvroSchema::checkNameLengths);
     }
 
     @Override
     public SchemaType type() {
         return SchemaType.AVRO;
+    }
+
+    @Override
+    public List<Incompatibility> problemsReading(ParsedSchema writer, Deadline deadline) {
+        return writer instanceof ParsedAvroSchema avro
+                ? new AvroCheck(deadline).run(schema, avro.schema)
+                : ParsedSchema.super.problemsReading(writer, deadline);
     }
 
     @Override
@@ -91,7 +103,7 @@ record AvroSchema(Schema schema, String canonicalText) implements ParsedSchema {
                 case RECORD ->
                         next.getFields()
                                 .forEach(field -> pending.add(checked(field, deadline).schema()));
-                case ENUM -> next.getEnumSymbols().forEach(AvroSchema::checkName);
+                case ENUM -> next.getEnumSymbols().forEach(ParsedAvroSchema::checkName);
                 case UNION -> pending.addAll(next.getTypes());
                 case ARRAY -> pending.add(next.getElementType());
                 case MAP -> pending.add(next.getValueType());

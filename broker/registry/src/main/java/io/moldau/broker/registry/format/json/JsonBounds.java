@@ -1,9 +1,10 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.moldau.broker.registry.format.JsonTrees;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;

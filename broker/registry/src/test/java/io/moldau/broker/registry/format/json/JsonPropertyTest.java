@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import static io.moldau.broker.registry.format.TestSchemas.any;
 import static io.moldau.broker.registry.format.TestSchemas.parse;
@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.InputFormat;
 import com.networknt.schema.SpecificationVersion;
+import io.moldau.broker.registry.format.JsonTrees;
+import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.proto.registry.SchemaType;
 import java.util.Random;
 import java.util.function.Predicate;

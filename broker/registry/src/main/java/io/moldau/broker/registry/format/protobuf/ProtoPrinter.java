@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumDescriptor;
@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.Message;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

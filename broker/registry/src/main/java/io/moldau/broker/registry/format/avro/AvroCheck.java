@@ -1,7 +1,9 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.avro;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.Incompatibility;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,10 +1,11 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.text.ClientRegex;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

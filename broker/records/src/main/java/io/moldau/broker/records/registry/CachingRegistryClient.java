@@ -19,11 +19,11 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The schemas of a registry, with a bounded cache. Thread-safe.
+/// Reads the schemas of a registry, with a bounded cache. Thread-safe.
 ///
 /// A lookup runs in the background for up to [#TIMEOUT]. Its caller can stop waiting after
 /// [#SHORT_WAIT], and a later caller then finds the result.
-public final class SchemaRegistry implements AutoCloseable {
+public final class CachingRegistryClient implements AutoCloseable {
     public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration SHORT_WAIT = Duration.ofMillis(700);
@@ -68,11 +68,11 @@ public final class SchemaRegistry implements AutoCloseable {
 
     private long outageEndNanos;
 
-    public SchemaRegistry(RegistryConfig config) {
+    public CachingRegistryClient(RegistryConfig config) {
         this(new RegistryHttp(config));
     }
 
-    public SchemaRegistry(RegistryTransport transport) {
+    public CachingRegistryClient(RegistryTransport transport) {
         this.transport = transport;
     }
 

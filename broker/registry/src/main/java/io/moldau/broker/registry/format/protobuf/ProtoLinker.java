@@ -1,4 +1,4 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.protobuf;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
@@ -13,6 +13,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
 import io.moldau.broker.records.schema.ProtoFiles;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;

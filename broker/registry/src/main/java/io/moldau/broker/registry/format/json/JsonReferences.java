@@ -1,10 +1,14 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.InvalidSchemaException;
+import io.moldau.broker.registry.format.JsonTrees;
+import io.moldau.broker.registry.format.ParsedSchema;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayDeque;

@@ -1,7 +1,10 @@
-package io.moldau.broker.registry.format;
+package io.moldau.broker.registry.format.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import io.moldau.broker.registry.format.CheckLimitException;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.Incompatibility;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -42,21 +45,21 @@ final class JsonCheck {
         }
     }
 
-    private final JsonSchema readerSchema;
-    private final JsonSchema writerSchema;
+    private final ParsedJsonSchema readerSchema;
+    private final ParsedJsonSchema writerSchema;
     private final Deadline deadline;
     private final JsonMembers readers;
     private final JsonMembers writers;
     private final Results results;
     private final boolean isReversed;
 
-    JsonCheck(JsonSchema reader, JsonSchema writer, Deadline deadline) {
+    JsonCheck(ParsedJsonSchema reader, ParsedJsonSchema writer, Deadline deadline) {
         this(reader, writer, deadline, new Results(), false);
     }
 
     private JsonCheck(
-            JsonSchema reader,
-            JsonSchema writer,
+            ParsedJsonSchema reader,
+            ParsedJsonSchema writer,
             Deadline deadline,
             Results results,
             boolean isReversed) {

@@ -1,0 +1,2 @@
+/// Parses Protobuf schemas, writes their canonical forms and checks their compatibility.
+package io.moldau.broker.registry.format.protobuf;
