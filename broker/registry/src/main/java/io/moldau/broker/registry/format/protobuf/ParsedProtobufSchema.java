@@ -32,16 +32,15 @@ public record ParsedProtobufSchema(
     @SuppressWarnings("CatchingUnchecked") // The parser has no exception of its own.
     public static ParsedProtobufSchema parse(
             String source, SequencedMap<String, String> references, Deadline deadline) {
-        var linker = new ProtoLinker(references, deadline);
+        var compiler = new ProtoCompiler(references, deadline);
         try {
-            var text = linker.toText(source);
-            var linked = linker.link(ProtoLinker.ROOT, text);
+            var text = compiler.toText(source);
+            var linked = compiler.compile(text);
             var printed = print(linked.file());
             boolean isVerbatim =
                     !linked.hasAllOptions()
                             || (text.contains("\\")
-                                    && !print(linker.link(ProtoLinker.ROOT, printed).file())
-                                            .equals(printed));
+                                    && !print(compiler.compile(printed).file()).equals(printed));
             return new ParsedProtobufSchema(
                     linked.file(),
                     ProtoOptions.extensionsOf(linked.file()),
@@ -51,10 +50,10 @@ public record ParsedProtobufSchema(
             throw described;
         } catch (DescriptorValidationException | RuntimeException invalid) {
             throw InvalidSchemaException.of(
-                    linker.missing().isEmpty()
+                    compiler.missing().isEmpty()
                             ? "The Protobuf schema is invalid"
                             : "The Protobuf schema is invalid, or needs references for the imports "
-                                    + quote(linker.missing()),
+                                    + quote(compiler.missing()),
                     invalid);
         }
     }
@@ -98,7 +97,7 @@ public record ParsedProtobufSchema(
         return format.equals("serialized")
                 ? Optional.of(
                         Base64.getEncoder()
-                                .encodeToString(ProtoLinker.resolved(file).toByteArray()))
+                                .encodeToString(ProtoCompiler.resolved(file).toByteArray()))
                 : Optional.empty();
     }
 }

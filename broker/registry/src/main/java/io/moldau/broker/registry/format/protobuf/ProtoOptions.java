@@ -15,7 +15,7 @@ import com.google.protobuf.TextFormat;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
-import io.moldau.broker.records.schema.ProtoFiles;
+import io.moldau.broker.records.schema.ProtoLinker;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -46,7 +46,7 @@ final class ProtoOptions {
     private static FileDescriptor metaFile() {
         var element =
                 ProtoParser.Companion.parse(
-                        Location.get(META), Objects.requireNonNull(ProtoFiles.builtInText(META)));
+                        Location.get(META), Objects.requireNonNull(ProtoLinker.builtInText(META)));
         try {
             return FileDescriptor.buildFrom(
                     new ProtoDeclarations(null).convert(META, element),

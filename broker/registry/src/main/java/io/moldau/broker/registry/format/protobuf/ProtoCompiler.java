@@ -1,7 +1,5 @@
 package io.moldau.broker.registry.format.protobuf;
 
-import static io.moldau.broker.records.value.CodecException.quote;
-
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -12,55 +10,64 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.ProtoParser;
-import io.moldau.broker.records.schema.ProtoFiles;
+import io.moldau.broker.records.schema.ProtoLinker;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.Base64;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/// Links a `.proto` file with its imports, which are its references or are built in. Any other
-/// import counts as empty, because many define only options.
+/// Converts a `.proto` file into a linked descriptor with all of its declarations. Its imports are
+/// its references or are built in.
 @NullMarked
-final class ProtoLinker {
-    static final String ROOT = "default";
+final class ProtoCompiler {
+    private static final String ROOT = "default";
 
-    record Linked(FileDescriptor file, boolean hasAllOptions) {}
+    record Compiled(FileDescriptor file, boolean hasAllOptions) {}
 
-    private final Set<String> missing = new LinkedHashSet<>();
+    private record Declared(FileDescriptorProto file, boolean hasAllOptions) {}
+
+    private final ProtoLinker linker = new ProtoLinker(this::imported);
     private final Map<String, String> references;
     private final Deadline deadline;
-    private final Map<String, FileDescriptor> linked = new HashMap<>();
-    private final Set<String> linking = new HashSet<>();
 
-    ProtoLinker(Map<String, String> references, Deadline deadline) {
+    ProtoCompiler(Map<String, String> references, Deadline deadline) {
         this.references = references;
         this.deadline = deadline;
     }
 
     /// Returns the imports that were not found.
     Set<String> missing() {
-        return missing;
+        return linker.missing();
     }
 
-    Linked link(String name, String text) throws DescriptorValidationException {
+    Compiled compile(String text) throws DescriptorValidationException {
+        var declared = declare(ROOT, text);
+        return new Compiled(linker.link(declared.file()), declared.hasAllOptions());
+    }
+
+    private @Nullable FileDescriptorProto imported(String name)
+            throws DescriptorValidationException {
+        var text =
+                references.containsKey(name) ? references.get(name) : ProtoLinker.builtInText(name);
+        return text == null ? null : declare(name, text).file();
+    }
+
+    private Declared declare(String name, String text) throws DescriptorValidationException {
         deadline.check();
         var element =
                 ProtoParser.Companion.parse(Location.get(name), ProtoLimits.withoutComments(text));
         // An option may be defined in the file itself, so the options follow in a second pass.
-        var options = new ProtoOptions(build(new ProtoDeclarations(null).convert(name, element)));
-        return new Linked(
-                build(new ProtoDeclarations(options).convert(name, element)), options.hasAll());
+        var options = new ProtoOptions(link(new ProtoDeclarations(null).convert(name, element)));
+        var file = new ProtoDeclarations(options).convert(name, element);
+        return new Declared(file, options.hasAll());
     }
 
     /// Prints a descriptor, so that both forms meet the same rules.
     String toText(String text) throws DescriptorValidationException {
-        if (ProtoFiles.isText(text)) {
+        if (ProtoLinker.isText(text)) {
             return text;
         }
         FileDescriptorProto file;
@@ -74,41 +81,14 @@ final class ProtoLinker {
             throw new InvalidSchemaException(
                     "Editions of Protobuf are not supported. Use proto2 or proto3.");
         }
-        var described = build(file.toBuilder().setName(ROOT).build());
+        var described = link(file.toBuilder().setName(ROOT).build());
         return new ProtoPrinter(ProtoOptions.extensionsOf(described), ProtoPrinter.Style.CANONICAL)
                 .print(described);
     }
 
-    private FileDescriptor build(FileDescriptorProto file) throws DescriptorValidationException {
+    private FileDescriptor link(FileDescriptorProto file) throws DescriptorValidationException {
         ProtoLimits.checkNames(file);
-        var imports = new FileDescriptor[file.getDependencyCount()];
-        for (int i = 0; i < imports.length; i++) {
-            imports[i] = imported(file.getDependency(i));
-        }
-        return FileDescriptor.buildFrom(file, imports);
-    }
-
-    private FileDescriptor imported(String name) throws DescriptorValidationException {
-        var file = linked.get(name);
-        if (file != null) {
-            return file;
-        }
-        if (!linking.add(name)) {
-            throw new InvalidSchemaException("%s imports itself.".formatted(quote(name)));
-        }
-        file = ProtoFiles.builtIn(name);
-        if (file == null) {
-            var text =
-                    references.containsKey(name)
-                            ? references.get(name)
-                            : ProtoFiles.builtInText(name);
-            if (text == null) {
-                missing.add(name);
-            }
-            file = link(name, Objects.requireNonNullElse(text, "")).file();
-        }
-        linked.put(name, file);
-        return file;
+        return linker.link(file);
     }
 
     /// Returns the descriptor as the compiler writes it: with the kinds and full names of all
