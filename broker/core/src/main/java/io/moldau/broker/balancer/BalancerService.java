@@ -10,6 +10,7 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.metadata.balancer.command.BalancerStatusCodec;
+import io.moldau.peer.PeerCaller;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.balancer.BalancerGrpc;
 import io.moldau.proto.balancer.DescribeRequest;
@@ -20,10 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The balancer as seen from any node. It makes and serves the calls between the controller and the
 /// other nodes. Thread-safe.
@@ -35,7 +34,8 @@ public final class BalancerService implements AutoCloseable {
     private final MetadataQuorum quorum;
     private final LocalLoad localLoad;
     private final BalancerRunner runner;
-    private volatile @Nullable Function<HostPort, Channel> channels;
+    private final PeerCaller<BalancerGrpc.BalancerStub> peers =
+            new PeerCaller<>(BalancerGrpc::newStub);
 
     /// The balancer is inactive until [#start()].
     public BalancerService(
@@ -56,7 +56,7 @@ public final class BalancerService implements AutoCloseable {
 
     /// Enables calls to other nodes, and returns the service that serves their calls.
     public ServerServiceDefinition connect(Function<HostPort, Channel> peerChannels) {
-        channels = peerChannels;
+        peers.connect(peerChannels);
         return new PeerService().bindService();
     }
 
@@ -80,8 +80,8 @@ public final class BalancerService implements AutoCloseable {
                         .setPreview(preview)
                         .setAppliedIndex(image.appliedIndex())
                         .build();
-        return this.<io.moldau.proto.balancer.Status>call(
-                        controller,
+        return peers.<io.moldau.proto.balancer.Status>call(
+                        quorum.image().node(controller),
                         DESCRIBE_TIMEOUT_MS,
                         (stub, observer) -> stub.describe(request, observer))
                 .thenApply(BalancerStatusCodec::decode);
@@ -116,24 +116,11 @@ public final class BalancerService implements AutoCloseable {
             return localLoad.measure().orTimeout(LOAD_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         }
         var request = LoadRequest.newBuilder().setClusterId(quorum.image().clusterId()).build();
-        return this.<Load>call(
-                        id, LOAD_TIMEOUT_MS, (stub, observer) -> stub.getLoad(request, observer))
+        return peers.<Load>call(
+                        quorum.image().node(id),
+                        LOAD_TIMEOUT_MS,
+                        (stub, observer) -> stub.getLoad(request, observer))
                 .thenApply(BalancerStatusCodec::decode);
-    }
-
-    private <T> CompletableFuture<T> call(
-            int id,
-            long timeoutMs,
-            BiConsumer<BalancerGrpc.BalancerStub, StreamObserver<T>> method) {
-        var node = quorum.image().node(id);
-        var connected = channels;
-        if (node == null || node.clusterAddress() == null || connected == null) {
-            return CompletableFuture.failedFuture(Status.UNAVAILABLE.asException());
-        }
-        var stub =
-                BalancerGrpc.newStub(connected.apply(node.clusterAddress()))
-                        .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
-        return UnaryCalls.call(observer -> method.accept(stub, observer));
     }
 
     private final class PeerService extends BalancerGrpc.BalancerImplBase {

@@ -3,7 +3,6 @@ package io.moldau.broker.share;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.PartitionLookup;
@@ -14,6 +13,7 @@ import io.moldau.log.AppendResult;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.share.ShareGroupImage;
+import io.moldau.peer.PeerCaller;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.share.AppendRequest;
 import io.moldau.proto.share.AppendResponse;
@@ -27,13 +27,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.jspecify.annotations.Nullable;
 
 /// The calls of share groups to the leader of a partition, which may be this node. Thread-safe.
 public final class SharePeers {
@@ -41,7 +38,8 @@ public final class SharePeers {
     private static final long DESCRIBE_TIMEOUT_MS = 3_000;
 
     private final ReplicaManager replicaManager;
-    private volatile @Nullable Function<HostPort, Channel> channels;
+    private final PeerCaller<SharePartitionsGrpc.SharePartitionsStub> peers =
+            new PeerCaller<>(SharePartitionsGrpc::newStub);
 
     public SharePeers(ReplicaManager replicaManager) {
         this.replicaManager = replicaManager;
@@ -50,7 +48,7 @@ public final class SharePeers {
     /// Enables calls to other nodes, and returns the service that serves their calls.
     public ServerServiceDefinition connect(
             Function<HostPort, Channel> peerChannels, SharePartitionManager manager) {
-        channels = peerChannels;
+        peers.connect(peerChannels);
         return new Service(manager).bindService();
     }
 
@@ -71,8 +69,8 @@ public final class SharePeers {
                         .setPartition(partition)
                         .setBatch(UnsafeByteOperations.unsafeWrap(batch))
                         .build();
-        return this.<AppendResponse>call(
-                        leader,
+        return peers.<AppendResponse>call(
+                        replicaManager.image().node(leader),
                         APPEND_TIMEOUT_MS,
                         (stub, observer) -> stub.appendDeadLetters(request, observer))
                 .handle((response, failure) ->
@@ -123,8 +121,8 @@ public final class SharePeers {
             var part =
                     leader == replicaManager.nodeId()
                             ? local.describe(group.groupId())
-                            : this.<DescribeResponse>call(
-                                            leader,
+                            : peers.<DescribeResponse>call(
+                                            replicaManager.image().node(leader),
                                             DESCRIBE_TIMEOUT_MS,
                                             (stub, observer) -> stub.describe(request, observer))
                                     .thenApply(DescribeResponse::getPartitionsList);
@@ -134,21 +132,6 @@ public final class SharePeers {
                             (left, right) -> Stream.concat(left.stream(), right.stream()).toList());
         }
         return all;
-    }
-
-    private <T> CompletableFuture<T> call(
-            int nodeId,
-            long timeoutMs,
-            BiConsumer<SharePartitionsGrpc.SharePartitionsStub, StreamObserver<T>> method) {
-        var node = replicaManager.image().node(nodeId);
-        var connected = channels;
-        if (node == null || node.clusterAddress() == null || connected == null) {
-            return CompletableFuture.failedFuture(Status.UNAVAILABLE.asException());
-        }
-        var stub =
-                SharePartitionsGrpc.newStub(connected.apply(node.clusterAddress()))
-                        .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS);
-        return UnaryCalls.call(observer -> method.accept(stub, observer));
     }
 
     private final class Service extends SharePartitionsGrpc.SharePartitionsImplBase {

@@ -31,9 +31,11 @@ import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
 import io.moldau.broker.shard.Shards;
+import io.moldau.broker.stall.StalledDiskHandler;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.OverloadCause;
 import io.moldau.broker.telemetry.ClientTelemetry;
+import io.moldau.broker.trash.TrashPeers;
 import io.moldau.env.Clock;
 import io.moldau.env.Disk;
 import io.moldau.env.MemoryBudget;
@@ -196,7 +198,8 @@ public final class BrokerNode implements AutoCloseable {
         var security = add(openSecurity(node, authentication, shared.metadata(), plan));
         var access = security.authorization();
         var telemetry = NetworkSubsystem.openTelemetry(node);
-        var trash = add(new TrashPeers(node.nodeId(), quorum, replicas.logManager()));
+        var trash =
+                new TrashPeers(node.nodeId(), quorum, replicas.logManager(), Futures.DISK_EXECUTOR);
         add(
                 new CoreApiSubsystem(
                         membership,

@@ -8,6 +8,7 @@ import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.group.GroupHandlers;
+import io.moldau.broker.api.group.LogStartPeers;
 import io.moldau.broker.api.txn.TransactionHandlers;
 import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.definition.GroupSettings;
@@ -123,7 +124,7 @@ record CoordinatorSubsystem(
 
     @Override
     public void connect(PeerLink link) {
-        logStarts.connect(link);
+        link.server().serve(logStarts.connect(link.channels()::to));
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.cluster.ClusterHandlers;
 import io.moldau.broker.api.cluster.PageRequestHandler;
+import io.moldau.broker.api.cluster.QuorumVoterChanges;
 import io.moldau.broker.api.config.ConfigHandlers;
 import io.moldau.broker.api.records.RecordHandlers;
 import io.moldau.broker.api.topic.TopicHandlers;
 import io.moldau.broker.config.LogDirSettings;
 import io.moldau.broker.telemetry.ClientTelemetry;
+import io.moldau.broker.trash.TrashPeers;
 import io.moldau.proto.admin.PageRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +27,11 @@ record CoreApiSubsystem(
         ClientTelemetry telemetry,
         AdminEndpoint admin)
         implements Subsystem {
+    @Override
+    public void connect(PeerLink link) {
+        link.server().serve(trash.connect(link.channels()::to));
+    }
+
     @Override
     public List<RequestHandler<?, ?>> handlers(
             HandlerDependencies shared, AuthorizationSetup access) {
@@ -48,7 +55,10 @@ record CoreApiSubsystem(
                 ClusterHandlers.create(
                         shared,
                         membership.quorum()::describe,
-                        new QuorumVoterChanges(membership),
+                        new QuorumVoterChanges(
+                                membership.quorum(),
+                                membership.self(),
+                                membership::membershipService),
                         replicas,
                         storage.mover(),
                         telemetry));

@@ -40,6 +40,7 @@ import io.moldau.broker.storage.LogDirMover;
 import io.moldau.broker.storage.MaintenanceScheduler;
 import io.moldau.broker.storage.OverloadCause;
 import io.moldau.broker.storage.ScrubScheduler;
+import io.moldau.broker.trash.TrashPurger;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryUse;
 import io.moldau.log.batch.StoredBatchMemory;

@@ -6,6 +6,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ReplicationDefaults;
+import io.moldau.broker.trash.TrashExpiryLookup;
 import io.moldau.env.Clock;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateTopic;

@@ -3,6 +3,7 @@ package io.moldau.broker.api.topic;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.config.definition.AccessSettings;
+import io.moldau.broker.trash.TrashExpiryLookup;
 import java.util.List;
 
 /// Lists the handlers for topics, partitions and their leaders.

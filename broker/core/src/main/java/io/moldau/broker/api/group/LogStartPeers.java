@@ -1,13 +1,15 @@
-package io.moldau.broker.app;
+package io.moldau.broker.api.group;
 
+import io.grpc.Channel;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.api.Futures;
-import io.moldau.broker.api.group.LogStartLookup;
 import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.PartitionImage;
-import io.moldau.peer.PeerChannels;
+import io.moldau.peer.PeerCaller;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.logstarts.FindRequest;
 import io.moldau.proto.logstarts.FindResponse;
@@ -21,27 +23,30 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /// Finds log start offsets on the leaders of their partitions, which may be this node. Thread-safe.
 @NullMarked
-final class LogStartPeers implements LogStartLookup {
+public final class LogStartPeers implements LogStartLookup {
     private static final long TIMEOUT_MS = 3_000;
     private static final long UNKNOWN = -1;
 
     private final ReplicaManager replicaManager;
-    private volatile @Nullable PeerChannels channels;
+    private final PeerCaller<LogStartsGrpc.LogStartsStub> peers =
+            new PeerCaller<>(LogStartsGrpc::newStub);
 
-    LogStartPeers(ReplicaManager replicaManager) {
+    public LogStartPeers(ReplicaManager replicaManager) {
         this.replicaManager = replicaManager;
     }
 
-    /// Enables calls to other nodes, and serves theirs.
-    void connect(PeerLink link) {
-        channels = link.channels();
-        link.server().serve(new Service().bindService());
+    /// Enables calls to other nodes.
+    ///
+    /// @return the service that answers their calls
+    public ServerServiceDefinition connect(Function<HostPort, Channel> channels) {
+        peers.connect(channels);
+        return new Service().bindService();
     }
 
     @Override
@@ -76,12 +81,6 @@ final class LogStartPeers implements LogStartLookup {
     /// @param names sorted by topic
     private CompletableFuture<List<Long>> call(int nodeId, List<TopicPartition> names) {
         var image = replicaManager.image();
-        var node = image.node(nodeId);
-        var address = node == null ? null : node.clusterAddress();
-        var connected = channels;
-        if (address == null || connected == null) {
-            return CompletableFuture.completedFuture(List.of());
-        }
         var request = FindRequest.newBuilder().setClusterId(image.clusterId());
         FindRequest.Topic.Builder topic = null;
         for (var name : names) {
@@ -90,10 +89,10 @@ final class LogStartPeers implements LogStartLookup {
             }
             topic.addPartitions(name.partition());
         }
-        var stub =
-                LogStartsGrpc.newStub(connected.to(address))
-                        .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        return UnaryCalls.<FindResponse>call(observer -> stub.find(request.build(), observer))
+        return peers.<FindResponse>call(
+                        image.node(nodeId),
+                        TIMEOUT_MS,
+                        (stub, observer) -> stub.find(request.build(), observer))
                 .thenApply(FindResponse::getOffsetsList);
     }
 

@@ -1,4 +1,4 @@
-package io.moldau.broker.api.topic;
+package io.moldau.broker.trash;
 
 import io.moldau.metadata.TrashedTopic;
 import java.util.concurrent.CompletableFuture;

@@ -1,12 +1,13 @@
-package io.moldau.broker.app;
+package io.moldau.broker.trash;
 
+import io.grpc.Channel;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
-import io.moldau.broker.api.Futures;
-import io.moldau.broker.api.topic.TrashExpiryLookup;
 import io.moldau.broker.storage.LogManager;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.TrashedTopic;
-import io.moldau.peer.PeerChannels;
+import io.moldau.peer.PeerCaller;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.trash.FindExpiredRequest;
 import io.moldau.proto.trash.FindExpiredResponse;
@@ -17,33 +18,40 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /// Compares what retention would delete from a topic in the trash with the positions of its groups.
 /// Every replica must answer, because each has segments of its own and may become the leader.
 /// Thread-safe.
 @NullMarked
-final class TrashPeers implements Subsystem, TrashExpiryLookup {
+public final class TrashPeers implements TrashExpiryLookup {
     private static final long TIMEOUT_MS = 3_000;
 
     private final int nodeId;
     private final MetadataStore metadata;
     private final LogManager logManager;
-    private volatile @Nullable PeerChannels channels;
+    private final Executor diskExecutor;
+    private final PeerCaller<TrashedLogAgesGrpc.TrashedLogAgesStub> peers =
+            new PeerCaller<>(TrashedLogAgesGrpc::newStub);
 
-    TrashPeers(int nodeId, MetadataStore metadata, LogManager logManager) {
+    public TrashPeers(
+            int nodeId, MetadataStore metadata, LogManager logManager, Executor diskExecutor) {
         this.nodeId = nodeId;
         this.metadata = metadata;
         this.logManager = logManager;
+        this.diskExecutor = diskExecutor;
     }
 
-    @Override
-    public void connect(PeerLink link) {
-        channels = link.channels();
-        link.server().serve(new Service().bindService());
+    /// Enables calls to other nodes.
+    ///
+    /// @return the service that answers their calls
+    public ServerServiceDefinition connect(Function<HostPort, Channel> channels) {
+        peers.connect(channels);
+        return new Service().bindService();
     }
 
     @Override
@@ -64,7 +72,7 @@ final class TrashPeers implements Subsystem, TrashExpiryLookup {
                 .orTimeout(TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .handleAsync(
                         (_, failure) -> failure != null || hasUnread(topic, answers),
-                        Futures.BACKGROUND_EXECUTOR);
+                        Thread::startVirtualThread);
     }
 
     /// @param expiredEnds by node and partition
@@ -102,22 +110,16 @@ final class TrashPeers implements Subsystem, TrashExpiryLookup {
             return findLocally(topicId, keptSinceMs);
         }
         var image = metadata.image();
-        var node = image.node(replica);
-        var address = node == null ? null : node.clusterAddress();
-        var connected = channels;
-        if (address == null || connected == null) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
         var request =
                 FindExpiredRequest.newBuilder()
                         .setClusterId(image.clusterId())
                         .setTopicId(topicId.toString())
                         .setKeptSinceMs(keptSinceMs)
                         .build();
-        var stub =
-                TrashedLogAgesGrpc.newStub(connected.to(address))
-                        .withDeadlineAfter(TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        return UnaryCalls.<FindExpiredResponse>call(observer -> stub.findExpired(request, observer))
+        return peers.<FindExpiredResponse>call(
+                        image.node(replica),
+                        TIMEOUT_MS,
+                        (stub, observer) -> stub.findExpired(request, observer))
                 .thenApply(FindExpiredResponse::getExpiredEndsMap);
     }
 
@@ -135,7 +137,7 @@ final class TrashPeers implements Subsystem, TrashExpiryLookup {
                     }
                     return ends;
                 },
-                Futures.DISK_EXECUTOR);
+                diskExecutor);
     }
 
     private final class Service extends TrashedLogAgesGrpc.TrashedLogAgesImplBase {

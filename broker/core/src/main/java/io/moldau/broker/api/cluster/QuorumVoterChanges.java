@@ -1,9 +1,10 @@
-package io.moldau.broker.app;
+package io.moldau.broker.api.cluster;
 
-import io.moldau.broker.api.cluster.VoterChanges;
 import io.moldau.broker.config.CommonSettings;
 import io.moldau.metadata.MetadataCommand.SetObserverOnly;
 import io.moldau.metadata.MetadataStore;
+import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.bootstrap.ClusterPeer;
 import io.moldau.quorum.bootstrap.MembershipService;
 import io.moldau.quorum.bootstrap.MembershipService.Change;
 import io.moldau.quorum.bootstrap.QuorumMembers;
@@ -16,8 +17,12 @@ import org.apache.kafka.common.protocol.Errors;
 
 /// Executes the changes of the quorum's membership that clients request.
 ///
-/// @param cluster provides the membership service once the inter-node port is open
-record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
+/// @param membershipService empty until the inter-node port is open
+public record QuorumVoterChanges(
+        MetadataQuorum quorum,
+        ClusterPeer self,
+        Supplier<Optional<MembershipService>> membershipService)
+        implements VoterChanges {
     private static final Result STANDALONE =
             new Result(
                     Errors.INVALID_REQUEST,
@@ -28,12 +33,11 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
 
     @Override
     public CompletableFuture<Result> addVoter(int nodeId, Optional<Uuid> directoryId) {
-        if (!CommonSettings.isBrokerOnly(nodeId, cluster.quorum().image())) {
-            return promote(cluster.quorum(), nodeId, change(Change.PROMOTE, nodeId, directoryId));
+        if (!CommonSettings.isBrokerOnly(nodeId, quorum.image())) {
+            return promote(quorum, nodeId, change(Change.PROMOTE, nodeId, directoryId));
         }
         boolean isVoter =
-                cluster.quorum().membership().voters().stream()
-                        .anyMatch(voter -> voter.nodeId() == nodeId);
+                quorum.membership().voters().stream().anyMatch(voter -> voter.nodeId() == nodeId);
         return isVoter
                 ? change(Change.PROMOTE, nodeId, directoryId)
                 : CompletableFuture.completedFuture(
@@ -62,7 +66,7 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
     public CompletableFuture<Result> removeVoter(
             int nodeId, Optional<Uuid> directoryId, boolean isForced) {
         var change = isForced ? Change.FORCE_DEMOTE : Change.DEMOTE;
-        return demote(cluster.quorum(), nodeId, () -> change(change, nodeId, directoryId));
+        return demote(quorum, nodeId, () -> change(change, nodeId, directoryId));
     }
 
     /// Sets the node's observer-only flag before the change, so that the controller, which
@@ -89,7 +93,7 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
 
     @Override
     public boolean isMember(int nodeId) {
-        return new QuorumMembers(cluster.quorum(), cluster.self())
+        return new QuorumMembers(quorum, self)
                 .all().stream().anyMatch(peer -> peer.nodeId() == nodeId);
     }
 
@@ -102,7 +106,8 @@ record QuorumVoterChanges(ClusterMembership cluster) implements VoterChanges {
 
     private CompletableFuture<Result> change(
             Change change, int nodeId, Optional<Uuid> directoryId) {
-        return cluster.membershipService()
+        return membershipService
+                .get()
                 .map(membership -> executeAsync(membership, change, nodeId, directoryId))
                 .orElseGet(() -> CompletableFuture.completedFuture(STANDALONE));
     }

@@ -1,4 +1,4 @@
-package io.moldau.broker.app;
+package io.moldau.broker.trash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

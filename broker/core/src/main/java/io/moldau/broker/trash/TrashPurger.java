@@ -1,4 +1,4 @@
-package io.moldau.broker.app;
+package io.moldau.broker.trash;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceLevel;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A node never deletes its replica before the quorum has purged the topic, because a restored
 /// topic must be complete.
-final class TrashPurger {
+public final class TrashPurger {
     private static final Logger LOGGER = LoggerFactory.getLogger(TrashPurger.class);
 
     private final Supplier<Optional<Role.Controller>> controllerRole;
@@ -35,7 +35,7 @@ final class TrashPurger {
     private final Clock clock;
     private final Set<Uuid> inFlight = ConcurrentHashMap.newKeySet();
 
-    TrashPurger(
+    public TrashPurger(
             Supplier<Optional<Role.Controller>> controllerRole,
             MetadataStore metadata,
             LogManager logManager,
@@ -47,7 +47,7 @@ final class TrashPurger {
     }
 
     /// Runs one check of a directory. May block on its disk.
-    void check(DataDir directory) {
+    public void check(DataDir directory) {
         logManager.deletePurgedLogs(directory);
         var controller = controllerRole.get();
         var image = metadata.image();

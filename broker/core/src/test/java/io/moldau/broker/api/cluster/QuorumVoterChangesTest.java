@@ -1,4 +1,4 @@
-package io.moldau.broker.app;
+package io.moldau.broker.api.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.moldau.broker.app;
+package io.moldau.broker.stall;
 
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.net.SocketServer;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A directory is blocked once the controller has moved its leaderships, because its clients can
 /// then continue elsewhere. Otherwise its requests wait as long as the disk may merely be busy.
-final class StalledDiskHandler {
+public final class StalledDiskHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(StalledDiskHandler.class);
 
     /// The stall that blocks a directory which the controller has found impaired, if this node
@@ -44,14 +44,15 @@ final class StalledDiskHandler {
     /// exits when it is idle.
     private final Executor logWriter = DaemonThreads.pool("disk-watchdog-log", 1, 1);
 
-    StalledDiskHandler(ReplicaManager replicaManager, SocketServer server, long stallTimeoutMs) {
+    public StalledDiskHandler(
+            ReplicaManager replicaManager, SocketServer server, long stallTimeoutMs) {
         this.stallTimeoutMs = stallTimeoutMs;
         this.replicaManager = replicaManager;
         this.server = server;
         this.directories = replicaManager.logManager().directories();
     }
 
-    void check() {
+    public void check() {
         directories.forEach(this::check);
     }
 
