@@ -368,7 +368,7 @@ step("groups of each type are described", async () => {
   await inspect("share-group");
   await open("groups/billing");
   await row("billing-1").waitFor();
-  await shows("Lag over time");
+  await shows("Offset lag over time");
   await page.getByRole("list", { name: "Verdict" }).waitFor();
   await inspect("group");
   await follow("Members");

@@ -1,8 +1,8 @@
 package io.moldau.cli.admin;
 
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.lag.value.GroupLag;
 import io.moldau.cli.common.ByteClients;
-import io.moldau.metadata.GroupLag;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -59,7 +59,7 @@ record LagReport(LagExplanation lag) {
         }
         var samples = selectSamples();
         if (samples.size() > 1) {
-            out.println(session.bold("Lag over time"));
+            out.println(session.bold("Offset lag over time"));
             long largest =
                     Math.max(1, samples.stream().mapToLong(LagSample::records).max().orElse(0));
             for (var sample : samples) {

@@ -61,7 +61,7 @@ public final class ItemsByShard<T> {
 
     /// Submits the next query of a series from a worker, so that the shard polls its sockets first.
     /// A turn would not do, because it has no fallback while the shard is blocked.
-    static <R> CompletableFuture<R> afterOtherWork(
+    public static <R> CompletableFuture<R> afterOtherWork(
             Shard shard, Supplier<CompletableFuture<R>> query) {
         return CompletableFuture.completedFuture(query)
                 .thenComposeAsync(Supplier::get, shard.workers());

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the offsets that consumers can read from a partition, without opening or reading its log.
 @NullMarked
-final class KnownRange {
+public final class KnownRange {
     private KnownRange() {}
 
     /// Returns null if only the disk knows the offsets. Must run on the partition's shard thread.
-    static LogDirectory.@Nullable OffsetRange of(Partition partition) {
+    public static LogDirectory.@Nullable OffsetRange of(Partition partition) {
         var log = partition.openLog();
         if (log != null) {
             return of(partition, log);

@@ -130,7 +130,7 @@ public final class Partition implements MovableLog, AppendTarget {
         return components.tier;
     }
 
-    RemoteTimestamps remoteTimestamps() {
+    public RemoteTimestamps remoteTimestamps() {
         if (remoteTimestamps == null) {
             remoteTimestamps = new RemoteTimestamps(tier(), shard());
         }

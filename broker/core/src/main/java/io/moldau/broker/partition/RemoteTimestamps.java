@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /// Estimates the timestamps of one partition's remote records without waiting for the store, for
 /// the lag of consumer groups. Confined to the partition's shard thread.
-final class RemoteTimestamps {
+public final class RemoteTimestamps {
     private static final int SAMPLES_MAX = 64;
 
     private final PartitionTier tier;
@@ -22,7 +22,7 @@ final class RemoteTimestamps {
 
     /// Returns the nearest known timestamp at or before `offset`, and starts to look up a better
     /// one for the next call.
-    OptionalLong estimate(TieredLog state, long offset) {
+    public OptionalLong estimate(TieredLog state, long offset) {
         timestampsByOffset.headMap(state.getStartOffset()).clear();
         if (!isLoading && !timestampsByOffset.containsKey(offset)) {
             isLoading = true;

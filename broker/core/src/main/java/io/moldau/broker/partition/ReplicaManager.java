@@ -138,7 +138,7 @@ public final class ReplicaManager {
         return shards.all().getFirst().workers();
     }
 
-    Clock clock() {
+    public Clock clock() {
         return clock;
     }
 
@@ -440,7 +440,7 @@ public final class ReplicaManager {
     }
 
     /// Returns the partition if this node is its leader, otherwise null.
-    @Nullable Partition leaderPartitionOrNull(TopicPartition name) {
+    public @Nullable Partition leaderPartitionOrNull(TopicPartition name) {
         var partition = partitions.get(name);
         return partition != null && partition.leadership().leader() == nodeId ? partition : null;
     }

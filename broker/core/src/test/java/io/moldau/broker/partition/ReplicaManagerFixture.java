@@ -55,7 +55,7 @@ public final class ReplicaManagerFixture implements AutoCloseable {
     }
 
     /// Starts on the directory and with the metadata of a closed fixture.
-    ReplicaManagerFixture(Path directory, ReplicaManagerFixture closed) {
+    public ReplicaManagerFixture(Path directory, ReplicaManagerFixture closed) {
         this(List.of(DataDirs.of(LogDirectory.open(directory, Clock.system(), 64))), closed.image);
     }
 

@@ -1,9 +1,9 @@
 package io.moldau.broker.metrics;
 
 import io.moldau.broker.group.UpcomingOffsetExpiry;
-import io.moldau.broker.partition.GroupLags;
-import io.moldau.broker.partition.GroupLags.TopicLag;
-import io.moldau.metadata.GroupLag;
+import io.moldau.broker.lag.GroupLags;
+import io.moldau.broker.lag.GroupLags.TopicLag;
+import io.moldau.broker.lag.value.GroupLag;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

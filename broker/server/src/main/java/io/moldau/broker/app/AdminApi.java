@@ -38,8 +38,9 @@ import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.SchemaRegistrySettings;
 import io.moldau.broker.internode.PeerProtectionPlan;
+import io.moldau.broker.lag.GroupLagCalculator;
+import io.moldau.broker.lag.LagSampler;
 import io.moldau.broker.metrics.RemoteStats;
-import io.moldau.broker.partition.GroupLagCalculator;
 import io.moldau.broker.traffic.TrafficHistory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,7 +114,12 @@ final class AdminApi implements RouteSecurity {
                         coordinators.replicaManager().traffic(),
                         network.server().requestTimes(),
                         node.clock());
-        this.lagSampler = new LagSampler(coordinators, shareGroups);
+        this.lagSampler =
+                new LagSampler(
+                        node.quorum(),
+                        coordinators.replicaManager(),
+                        shareGroups.requests().manager(),
+                        coordinators.shard().workers());
         coordinators.shard().repeat(history::delayMs, this::sample);
     }
 

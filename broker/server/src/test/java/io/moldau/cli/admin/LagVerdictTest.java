@@ -9,7 +9,7 @@ import io.moldau.broker.admin.model.LagModel.LagFinding;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
-import io.moldau.broker.traffic.LagHistory;
+import io.moldau.broker.lag.LagHistory;
 import io.moldau.cli.CommandResult;
 import io.moldau.testing.TestClients;
 import java.nio.file.Path;

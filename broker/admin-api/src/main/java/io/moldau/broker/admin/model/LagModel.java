@@ -12,7 +12,7 @@ public final class LagModel {
     /// @param findings at least one; the first is the verdict
     /// @param partitions the 1,000 with the most lag, of the `partitionCount` that have an offset
     ///   or a member
-    /// @param samples the last hour, oldest first
+    /// @param samples the offset lag of the last hour, oldest first
     public record LagExplanation(
             String group,
             long nowMs,

@@ -1,7 +1,7 @@
 package io.moldau.broker.admin.cluster;
 
 import io.moldau.broker.admin.model.GroupModel.GroupSummary;
-import io.moldau.broker.traffic.LagTrend;
+import io.moldau.broker.lag.LagTrend;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

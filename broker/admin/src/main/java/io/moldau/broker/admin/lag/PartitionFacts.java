@@ -4,8 +4,8 @@ import io.moldau.broker.admin.cluster.NodeQueries.EarlierOffsets;
 import io.moldau.broker.admin.cluster.NodeQueries.Fetcher;
 import io.moldau.broker.admin.model.GroupModel.GroupMember;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
-import io.moldau.broker.traffic.LagHistory;
-import io.moldau.broker.traffic.LagTrend;
+import io.moldau.broker.lag.LagHistory;
+import io.moldau.broker.lag.LagTrend;
 import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
@@ -54,7 +54,7 @@ public record PartitionFacts(
         return log == null || (offset != null && offset.lagRecords() == null);
     }
 
-    /// A share partition has no end offset; see `GroupReporter.shareLag`.
+    /// A share partition has no end offset; see `GroupLag.ofShare`.
     private long end(GroupOffset committed) {
         return Objects.requireNonNullElse(committed.endOffset(), committed.offset() + lag());
     }

@@ -16,19 +16,18 @@ import io.moldau.broker.admin.model.GroupModel.ShareProgress;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.StoredRebalances;
 import io.moldau.broker.group.history.RebalanceReason;
-import io.moldau.broker.partition.GroupLagCalculator;
+import io.moldau.broker.lag.GroupLagCalculator;
+import io.moldau.broker.lag.LagHistory;
+import io.moldau.broker.lag.LagTrend;
+import io.moldau.broker.lag.value.GroupLag;
 import io.moldau.broker.share.SharePartitionManager;
-import io.moldau.broker.traffic.LagHistory;
-import io.moldau.broker.traffic.LagTrend;
 import io.moldau.env.Clock;
-import io.moldau.metadata.GroupLag;
 import io.moldau.proto.share.SharePartitionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Reports the groups that this node coordinates, and the lag on the partitions that it leads.
@@ -59,7 +58,7 @@ public record GroupReporter(
                             sum.group(), sum.topic(), sum.partitions(), sum.records(), null, null));
         }
         for (var status : NodeResults.await(sharePartitions.describeAll())) {
-            sums.add(sum(shareLag(status), null));
+            sums.add(sum(GroupLag.ofShare(status), null));
         }
         // Nested, because a combined key of two numbered names has many hash collisions.
         var byGroup = new HashMap<String, Map<String, LagSum>>();
@@ -88,14 +87,6 @@ public record GroupReporter(
                         LagTrend.Earlier.of(earlier, nowMs)));
     }
 
-    /// Treats the start offset as the committed one, and the unfinished records as the next ones.
-    public static GroupLag shareLag(SharePartitionStatus status) {
-        long start = status.getStartOffset();
-        var partition = new TopicPartition(status.getTopic(), status.getPartition());
-        return GroupLag.estimate(
-                status.getGroup(), partition, start, start, start + status.getLag(), 0);
-    }
-
     public OffsetsReport offsets(String group) {
         var committed =
                 NodeResults.await(lags.readGroup(group)).stream()
@@ -112,7 +103,7 @@ public record GroupReporter(
                                         progress(lag)));
         var shared =
                 NodeResults.await(sharePartitions.describeLatest(group)).stream()
-                        .map(status -> shareOffset(status, progress(shareLag(status))));
+                        .map(status -> shareOffset(status, progress(GroupLag.ofShare(status))));
         return new OffsetsReport(Stream.concat(committed, shared).toList());
     }
 

@@ -17,7 +17,7 @@ import io.moldau.broker.admin.model.GroupModel.GroupRequest;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.LagModel.LagSample;
-import io.moldau.broker.traffic.LagHistory;
+import io.moldau.broker.lag.LagHistory;
 import io.moldau.broker.traffic.TrafficHistory;
 import io.moldau.env.Clock;
 import io.moldau.metadata.NodeImage;

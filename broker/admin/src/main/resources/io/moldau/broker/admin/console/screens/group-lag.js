@@ -30,7 +30,7 @@ function lagChart(samples) {
   const incomplete = times.map((ms) => !byTime.get(ms)?.complete);
   return [
     h(Chart, {
-      title: "Lag over time",
+      title: "Offset lag over time",
       format: compact,
       times,
       incomplete,

@@ -1,10 +1,14 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.lag;
 
+import io.moldau.broker.lag.value.GroupLag;
+import io.moldau.broker.partition.ItemsByShard;
+import io.moldau.broker.partition.KnownRange;
+import io.moldau.broker.partition.Partition;
+import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.shard.Shard;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampOffset;
 import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.GroupLag;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// lookups therefore have a time budget, and those that exceed it are left for the next call.
 ///
 /// Lookups are limited to the first groups that together have [#LOOKUPS_MAX] offsets, which bounds
-/// the memory. The other groups are summed by [GroupLagSummer].
+/// the memory. [OffsetLagSummer] sums the offset lag of the other groups.
 ///
 /// Thread-safe.
 public final class GroupLagCalculator {
@@ -42,7 +46,7 @@ public final class GroupLagCalculator {
     private final Supplier<CommittedOffsets> offsets;
     private final long firstLookupBudgetNanos;
     private final int lookupsMax;
-    private final boolean estimates;
+    private final boolean fallsBackToOffsetLag;
 
     /// The previous results by group and partition. A single map with a combined key would have
     /// many hash collisions, because both kinds of names are often numbered.
@@ -60,7 +64,7 @@ public final class GroupLagCalculator {
     }
 
     /// Returns a calculator with a shorter time budget, for responses that a user waits for. Beyond
-    /// the budget, it returns [estimates][GroupLag#estimate].
+    /// the budget, it returns [offset lags][GroupLag#offsetLag].
     public static GroupLagCalculator interactive(
             ReplicaManager replicaManager, Supplier<CommittedOffsets> offsets) {
         return new GroupLagCalculator(
@@ -74,8 +78,8 @@ public final class GroupLagCalculator {
             Supplier<CommittedOffsets> offsets,
             long firstLookupBudgetMs,
             int lookupsMax,
-            boolean estimates) {
-        this.estimates = estimates;
+            boolean fallsBackToOffsetLag) {
+        this.fallsBackToOffsetLag = fallsBackToOffsetLag;
         this.lookupsMax = lookupsMax;
         this.replicaManager = replicaManager;
         this.offsets = offsets;
@@ -118,8 +122,8 @@ public final class GroupLagCalculator {
                 if (readsLogs && (position.previous != null || hasTimeForAnother())) {
                     lag = lagOf(position, nowMs);
                     lookups++;
-                } else if (estimates || !readsLogs) {
-                    lag = estimateOf(position, nowMs);
+                } else if (fallsBackToOffsetLag || !readsLogs) {
+                    lag = offsetLagOf(position, nowMs);
                     lookups++;
                 }
                 if (lag != null) {
@@ -155,11 +159,11 @@ public final class GroupLagCalculator {
         var ranges = await.apply(lookUp(otherGroups.isEmpty() ? List.of() : startPositions()));
         rangeCache =
                 ranges.stream()
-                        .filter(range -> !range.isEstimate())
+                        .filter(range -> !range.isOffsetLag())
                         .collect(
                                 Collectors.toMap(
                                         GroupLag::partition, range -> range, (first, _) -> first));
-        return new GroupLags(lags, GroupLagSummer.sum(otherGroups, offsets.get(), ranges));
+        return new GroupLags(lags, OffsetLagSummer.sum(otherGroups, offsets.get(), ranges));
     }
 
     /// Returns the lag of one group on the partitions that this node leads.
@@ -169,9 +173,9 @@ public final class GroupLagCalculator {
         return lookUp(positions);
     }
 
-    /// Returns [estimates][GroupLag#estimate] for the first groups that together have `offsetsMax`
-    /// offsets on the partitions that this node leads. Neither opens nor reads a log.
-    public CompletableFuture<List<GroupLag>> estimate(Collection<String> groups, int offsetsMax) {
+    /// Returns [offset lags][GroupLag#offsetLag] for the first groups that together have
+    /// `offsetsMax` offsets on the partitions that this node leads. Neither opens nor reads a log.
+    public CompletableFuture<List<GroupLag>> offsetLags(Collection<String> groups, int offsetsMax) {
         var positions = new ArrayList<GroupPosition>();
         for (var each = groups.iterator(); each.hasNext() && positions.size() < offsetsMax; ) {
             addPositions(each.next(), positions);
@@ -232,7 +236,7 @@ public final class GroupLagCalculator {
     private void updateCache(List<GroupLag> all) {
         var found = new HashMap<String, Map<TopicPartition, GroupLag>>();
         all.stream()
-                .filter(lag -> !lag.isEstimate())
+                .filter(lag -> !lag.isOffsetLag())
                 .forEach(lag ->
                         found.computeIfAbsent(lag.group(), _ -> new HashMap<>())
                                 .put(lag.partition(), lag));
@@ -240,7 +244,7 @@ public final class GroupLagCalculator {
     }
 
     /// Neither opens nor reads the log.
-    private static @Nullable GroupLag estimateOf(GroupPosition position, long nowMs) {
+    private static @Nullable GroupLag offsetLagOf(GroupPosition position, long nowMs) {
         var partition = position.partition;
         var range =
                 partition.isHighWatermarkCurrent() && !partition.awaitsRecovery()
@@ -248,7 +252,7 @@ public final class GroupLagCalculator {
                         : null;
         return range == null
                 ? null
-                : GroupLag.estimate(
+                : GroupLag.offsetLag(
                         position.group,
                         partition.name(),
                         position.committed,

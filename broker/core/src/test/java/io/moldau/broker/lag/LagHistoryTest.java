@@ -1,8 +1,9 @@
-package io.moldau.broker.traffic;
+package io.moldau.broker.lag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.GroupLag;
+import io.moldau.broker.lag.value.GroupLag;
+import io.moldau.broker.traffic.TrafficHistory;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
@@ -19,7 +20,7 @@ class LagHistoryTest {
     }
 
     private static GroupLag lag(String group, long committed, long end) {
-        return GroupLag.estimate(group, ORDERS, committed, 0, end, 0);
+        return GroupLag.offsetLag(group, ORDERS, committed, 0, end, 0);
     }
 
     private void addSamples(int from, int to) {

@@ -1,6 +1,7 @@
-package io.moldau.broker.traffic;
+package io.moldau.broker.lag;
 
-import io.moldau.metadata.GroupLag;
+import io.moldau.broker.lag.value.GroupLag;
+import io.moldau.broker.traffic.TrafficHistory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,8 +17,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// The lag of groups on the partitions that this node leads: by topic for an hour, and by partition
-/// for [#WINDOW_MS]. It needs at most 8 MB. Thread-safe.
+/// The offset lag of groups on the partitions that this node leads: by topic for an hour, and by
+/// partition for [#WINDOW_MS]. It needs at most 8 MB. Thread-safe.
 ///
 /// Samples have the times of the [TrafficHistory], so that those of different nodes can be added.
 @NullMarked

@@ -1,13 +1,16 @@
-package io.moldau.metadata;
+package io.moldau.broker.lag.value;
 
+import io.moldau.proto.share.SharePartitionStatus;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/// The lag of a group on a partition, as the metrics, the admin API and the commands show it.
+/// How far a group is behind on a partition, as the metrics, the admin API and the commands show
+/// it.
 ///
-/// Offsets before the next readable record do not count as lag. These are records that were deleted
-/// or compacted, and transaction markers.
+/// The *lag* counts the offsets from the first unread record, so it omits the transaction markers
+/// and compacted records before that record. The *[offset lag][#offsetLag]* includes them. Neither
+/// counts offsets below the log start offset.
 ///
 /// @param committed the group's committed offset
 /// @param next the offset of the first unread record, or `end` if there is none
@@ -26,9 +29,8 @@ public record GroupLag(
 
     private static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
-    /// Returns the lag without a look at the records. As in Kafka's tools, it includes transaction
-    /// markers and compacted records.
-    public static GroupLag estimate(
+    /// Returns the offset lag, which needs no look at the records. Kafka's tools show this value.
+    public static GroupLag offsetLag(
             String group,
             TopicPartition partition,
             long committed,
@@ -39,13 +41,20 @@ public record GroupLag(
         return new GroupLag(group, partition, committed, next, end, UNKNOWN_TIME, nowMs);
     }
 
-    public boolean isEstimate() {
+    /// Treats the start offset as the committed one, and the unfinished records as the next ones.
+    public static GroupLag ofShare(SharePartitionStatus status) {
+        long start = status.getStartOffset();
+        var partition = new TopicPartition(status.getTopic(), status.getPartition());
+        return offsetLag(status.getGroup(), partition, start, start, start + status.getLag(), 0);
+    }
+
+    public boolean isOffsetLag() {
         return sinceMs == UNKNOWN_TIME;
     }
 
-    /// Like [#seconds()], but null if this is an estimate with unread records.
+    /// Like [#seconds()], but null if this is an offset lag with unread records.
     public @Nullable Double secondsIfKnown() {
-        return isEstimate() && next != end ? null : (Double) seconds();
+        return isOffsetLag() && next != end ? null : (Double) seconds();
     }
 
     /// Returns the lag in offsets.

@@ -1,9 +1,11 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.lag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
-import io.moldau.broker.partition.GroupLags.TopicLag;
+import io.moldau.broker.lag.GroupLags.TopicLag;
+import io.moldau.broker.lag.value.GroupLag;
+import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.broker.storage.DataDirs;
 import io.moldau.env.Clock;
@@ -11,7 +13,6 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.LogConfig;
 import io.moldau.log.directory.LogDirectory;
 import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.GroupLag;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.PartitionCommit;
 import io.moldau.metadata.TopicCommits;
@@ -164,7 +165,7 @@ class GroupLagCalculatorTest {
                     new GroupLagCalculator(
                             node.replicaManager(), committedTo("t")::offsets, 0, PARTITIONS, true);
 
-            assertThat(read(lags).partitions()).hasSize(PARTITIONS).anyMatch(GroupLag::isEstimate);
+            assertThat(read(lags).partitions()).hasSize(PARTITIONS).anyMatch(GroupLag::isOffsetLag);
         }
     }
 

@@ -1,8 +1,8 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.lag;
 
-import io.moldau.broker.partition.GroupLags.TopicLag;
+import io.moldau.broker.lag.GroupLags.TopicLag;
+import io.moldau.broker.lag.value.GroupLag;
 import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.GroupLag;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Sums the lag of groups by topic, without a log lookup or an allocation per offset. The lag is
-/// the distance from the committed offset to the high watermark, as in Kafka's tools, so it
-/// includes transaction markers and compacted records. Not thread-safe.
-final class GroupLagSummer implements CommittedOffsets.OffsetVisitor {
+/// Sums the [offset lag][GroupLag#offsetLag] of groups by topic, without a log lookup or an
+/// allocation per offset. Not thread-safe.
+final class OffsetLagSummer implements CommittedOffsets.OffsetVisitor {
     private static final GroupLag[] NOT_LED = {};
 
     private final Map<String, @Nullable GroupLag[]> rangesByTopic = new HashMap<>();
@@ -27,7 +26,7 @@ final class GroupLagSummer implements CommittedOffsets.OffsetVisitor {
     private long committed;
     private long records;
 
-    private GroupLagSummer(List<GroupLag> readableRanges) {
+    private OffsetLagSummer(List<GroupLag> readableRanges) {
         for (var range : readableRanges) {
             int partition = range.partition().partition();
             var byPartition = rangesByTopic.getOrDefault(range.partition().topic(), NOT_LED);
@@ -42,7 +41,7 @@ final class GroupLagSummer implements CommittedOffsets.OffsetVisitor {
     /// @param readableRanges for each partition, the lag of a group that has read nothing
     static List<TopicLag> sum(
             List<String> groups, CommittedOffsets offsets, List<GroupLag> readableRanges) {
-        var summer = new GroupLagSummer(readableRanges);
+        var summer = new OffsetLagSummer(readableRanges);
         for (var group : groups) {
             summer.group = group;
             offsets.forEach(group, summer);

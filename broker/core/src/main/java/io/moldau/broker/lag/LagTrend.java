@@ -1,4 +1,4 @@
-package io.moldau.broker.traffic;
+package io.moldau.broker.lag;
 
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
-package io.moldau.broker.partition;
+package io.moldau.broker.lag;
 
-import io.moldau.metadata.GroupLag;
+import io.moldau.broker.lag.value.GroupLag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.Map;
 /// The lag of all groups on the partitions that this node leads.
 ///
 /// @param partitions the lags by partition, of a bounded number of groups
-/// @param otherGroups the sums of the remaining groups
+/// @param otherGroups the summed offset lags of the remaining groups
 public record GroupLags(List<GroupLag> partitions, List<TopicLag> otherGroups) {
     /// The sums of one group over the partitions of one topic.
     public record TopicLag(
