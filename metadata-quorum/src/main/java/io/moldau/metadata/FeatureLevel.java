@@ -190,7 +190,11 @@ public enum FeatureLevel {
     /// directory has a journal.
     DURABLE_WRITES(20);
 
-    /// The highest level that this build supports. It also supports all lower levels.
+    /// The lowest level at which this build serves clients; see [MinimumLevel]. Only the metadata
+    /// state machine and the code that runs below it may ask for a feature up to this level.
+    public static final int MINIMUM = 19;
+
+    /// The highest level that this build supports. It reads the data of all lower levels.
     public static final int NEWEST = 20;
 
     /// The name under which ApiVersions reports the level.

@@ -56,6 +56,21 @@ public final class Images {
                 clean);
     }
 
+    /// Returns the registration of a node whose version supports `featureLevel`.
+    public static RegisterNode nodeAtLevel(int id, long incarnation, int featureLevel) {
+        var node = node(id, incarnation, null);
+        return new RegisterNode(
+                id,
+                node.incarnation(),
+                node.directoryId(),
+                node.endpoints(),
+                node.clusterAddress(),
+                null,
+                featureLevel,
+                node.knownEpoch(),
+                true);
+    }
+
     /// Returns the registration after a power failure of a node that syncs all topics.
     public static RegisterNode syncedNode(int id, long incarnation) {
         var node = node(id, incarnation, null, false);

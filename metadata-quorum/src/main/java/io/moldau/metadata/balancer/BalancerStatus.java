@@ -26,8 +26,7 @@ public record BalancerStatus(
     public static final BalancerStatus UNAVAILABLE =
             new BalancerStatus(
                     State.UNAVAILABLE,
-                    "The balancer requires a higher feature level: upgrade every node to this"
-                            + " version, then run 'moldau cluster upgrade finalize'.",
+                    "The cluster has no active balancer. It starts when the cluster has reached the minimum feature level.",
                     Progress.NONE,
                     List.of(),
                     List.of(),
@@ -37,7 +36,7 @@ public record BalancerStatus(
                     List.of());
 
     public enum State {
-        /// The cluster's feature level is too low.
+        /// The cluster is below the minimum feature level.
         UNAVAILABLE,
         /// `balancer.enable` is false, and no requested move is pending.
         DISABLED,

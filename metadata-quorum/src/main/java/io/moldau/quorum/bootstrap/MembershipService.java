@@ -5,6 +5,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.peer.PeerChannels;
@@ -173,6 +175,21 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                             "the node that it contacted belongs to the cluster before its recovery"));
         }
         int supportedLevel = Math.max(1, request.getFeatureLevel());
+        // A registered node may restart until the raise, so that it can still be rolled back.
+        if (supportedLevel < FeatureLevel.MINIMUM
+                && (supportedLevel < cluster.members().featureLevel()
+                        || !cluster.members()
+                                .isRegistered(
+                                        request.getNodeId(),
+                                        ProtoValues.fromProto(request.getDirectoryId())))) {
+            return Optional.of(
+                    rejected(
+                            "this node supports feature level %s, but the cluster requires %s: start it with a newer version of Moldau. %s"
+                                    .formatted(
+                                            supportedLevel,
+                                            Math.max(FeatureLevel.MINIMUM, cluster.members().featureLevel()),
+                                            MinimumLevel.UPGRADE_STEP)));
+        }
         if (supportedLevel < cluster.members().featureLevel()) {
             return Optional.of(
                     rejected(

@@ -4,6 +4,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import java.util.List;
@@ -11,14 +12,23 @@ import java.util.stream.Stream;
 
 /// Finalizes a higher feature level once all nodes have supported it for so long that a downgrade
 /// is no longer expected. A new cluster is finalized immediately.
+///
+/// The raise to the [MinimumLevel] depends on no setting, because no client is served before it.
 final class FeatureFinalizer {
     private static final Object SUBJECT = "feature level";
     private static final int NONE = -1;
 
+    /// How long a new cluster waits for the registration of all members, with which it goes
+    /// straight to its final level. They have just bootstrapped it, so only a failure takes this long.
+    static final long INITIAL_MEMBERS_TIMEOUT_MS = 20_000;
+
     private final ControllerSettings settings;
     private final ControllerRequestTracker requests;
     private Membership membership = Membership.NONE;
-    private int candidateLevel = NONE;
+    
+    /// The result of [#supportedLevel] at the last tick; 0 before the first.
+    private int candidateLevel;
+
     private long candidateSinceMs;
 
     /// Starts at the initial level: every node supports it, and the oldest nodes cannot decode the
@@ -50,16 +60,22 @@ final class FeatureFinalizer {
             candidateLevel = supported;
             candidateSinceMs = nowMs;
         }
-        if (candidateLevel <= image.featureLevel() || image.clusterId().isEmpty()) {
-            return;
+        int level = dueLevel(image, nowMs - candidateSinceMs);
+        if (level > image.featureLevel() && !image.clusterId().isEmpty()) {
+            requests.submit(SUBJECT, new RaiseFeatureLevel(image.clusterId(), level), effects);
         }
+    }
+
+    private int dueLevel(ClusterImage image, long candidateAgeMs) {
         boolean delayElapsed =
-                settings.finalizeAfterMs() >= 0
-                        && nowMs - candidateSinceMs >= settings.finalizeAfterMs();
-        if (delayElapsed || image.isNew()) {
-            requests.submit(
-                    SUBJECT, new RaiseFeatureLevel(image.clusterId(), candidateLevel), effects);
+                settings.finalizeAfterMs() >= 0 && candidateAgeMs >= settings.finalizeAfterMs();
+        if (candidateLevel >= FeatureLevel.MINIMUM && (delayElapsed || image.isNew())) {
+            return candidateLevel;
         }
+        boolean awaitsMembers = image.isNew() && candidateAgeMs < INITIAL_MEMBERS_TIMEOUT_MS;
+        return awaitsMembers || image.nodes().isEmpty() || !MinimumLevel.outdatedNodes(image).isEmpty()
+                ? NONE
+                : FeatureLevel.MINIMUM;
     }
 
     /// Returns the highest level that all nodes support, provided that every quorum member has

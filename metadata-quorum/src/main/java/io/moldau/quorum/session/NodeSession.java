@@ -4,6 +4,7 @@ import io.moldau.env.FailureCauses;
 import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.peer.Backoff;
@@ -441,6 +442,10 @@ public final class NodeSession implements AutoCloseable {
         if (attempt != null || controllerId < 0 || nodeEpoch < 0) {
             return;
         }
+        if (mustStayFenced()) {
+            scheduleConnect();
+            return;
+        }
         attempt = new SessionAttempt(controllerId);
         try {
             attempt.open();
@@ -449,6 +454,16 @@ public final class NodeSession implements AutoCloseable {
             attempt = null;
             scheduleConnect();
         }
+    }
+
+    /// Among nodes of an earlier version that serve clients, this node must not become the leader
+    /// of a partition, which it would not serve.
+    private boolean mustStayFenced() {
+        var self = registeredNode();
+        return !wantsShutdown
+                && self != null
+                && self.fenced()
+                && MinimumLevel.hasLiveOutdatedNode(quorum.image());
     }
 
     private void scheduleConnect() {

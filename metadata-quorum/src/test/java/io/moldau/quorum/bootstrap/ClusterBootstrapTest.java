@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.metadata.codec.ProtoValues;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
@@ -232,7 +233,7 @@ class ClusterBootstrapTest {
                         .setDirectoryId(ProtoValues.toProto(Uuid.randomUuid()))
                         .setNodeId(2)
                         .setAddress(MembershipCodec.of(addressOf(server)))
-                        .setReady(true);
+.setFeatureLevel(FeatureLevel.NEWEST).setReady(true);
 
         // when
         var response =
@@ -302,6 +303,23 @@ class ClusterBootstrapTest {
         assertThatThrownBy(() -> rejected.get(TIMEOUT_S, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(BootstrapException.class)
                 .hasMessageContaining("node.id=1");
+    }
+
+    @Test
+    void tellsANewNodeBelowTheMinimumLevelHowToUpgrade() {
+        var first = port();
+        serveAsLeader(first, "first").featureLevel = 14;
+        var request =
+                JoinRequest.newBuilder()
+                        .setDirectoryId(ProtoValues.toProto(Uuid.randomUuid()))
+                        .setAddress(MembershipCodec.of(addressOf(port())))
+                        .setFeatureLevel(14)
+                        .build();
+
+        var response =
+                MembershipGrpc.newBlockingStub(channels.to(addressOf(first))).joinCluster(request);
+
+        assertThat(response.getRejected()).contains("level 14", MinimumLevel.UPGRADE_STEP);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
+import io.moldau.metadata.MetadataCommand.UnregisterNode;
 import io.moldau.quorum.controller.ControllerEvent.Elected;
 import io.moldau.quorum.controller.ControllerEvent.Member;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
@@ -48,7 +49,7 @@ class FeatureFinalizerTest extends ControllerFixture {
 
     @Test
     void delaysFinalizationAfterAnUpgrade() {
-        elected(restarted(1));
+        elected(Images.after(new RaiseFeatureLevel("c", FeatureLevel.MINIMUM), restarted(1)));
 
         advance(1_000);
         assertThat(committed).doesNotHaveAnyElementsOfTypes(RaiseFeatureLevel.class);
@@ -58,8 +59,48 @@ class FeatureFinalizerTest extends ControllerFixture {
         assertThat(image.featureLevel()).isEqualTo(FeatureLevel.NEWEST);
     }
 
+    /// A cluster at level 14, of which only node 1 has restarted with this version.
+    private static ClusterImage partlyUpgraded() {
+        var image = named(ClusterImage.empty());
+        image = Images.after(Images.nodeAtLevel(1, 1, 14), image);
+        image = Images.after(Images.nodeAtLevel(2, 2, 14), image);
+        image = Images.after(new RaiseFeatureLevel("c", 14), image);
+        return Images.after(Images.node(1, 101, null), image);
+    }
+
     @Test
-    void waitsForAMemberOfTheQuorumThatHasNotRegistered() {
+    void raisesOldDataOnlyToTheMinimumWhenTheLastNodeHasRestarted() {
+        elected(partlyUpgraded());
+        advance(1_000);
+        assertThat(image.featureLevel()).isEqualTo(14);
+
+        apply(Images.node(2, 102, null));
+        advance(1_000);
+
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
+    }
+
+    @Test
+    void raisesOldDataWhenTheLostNodeIsRemoved() {
+        elected(partlyUpgraded());
+
+        apply(new UnregisterNode(2));
+        advance(100);
+
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
+    }
+
+    @Test
+    void aNewClusterWithANodeOfTheLastReleaseGetsItsLevel() {
+        elected(Images.after(Images.nodeAtLevel(3, 3, 19), named(Images.cluster(2))));
+
+        advance(100);
+
+        assertThat(image.featureLevel()).isEqualTo(19);
+    }
+
+    @Test
+    void aNewClusterWaitsForAMemberThatHasNotRegisteredAndThenGetsTheMinimum() {
         image = named(Images.cluster(2));
         var members =
                 List.of(
@@ -69,7 +110,9 @@ class FeatureFinalizerTest extends ControllerFixture {
         step(new Elected(image, new Membership(members, List.of())));
 
         advance(1_000);
-
         assertThat(committed).doesNotHaveAnyElementsOfTypes(RaiseFeatureLevel.class);
+        advance(FeatureFinalizer.INITIAL_MEMBERS_TIMEOUT_MS);
+
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
     }
 }

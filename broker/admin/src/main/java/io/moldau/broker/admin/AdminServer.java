@@ -55,7 +55,7 @@ public final class AdminServer implements AutoCloseable {
                     "Cross-Origin-Resource-Policy", "same-origin");
 
     private static final String API_PREFIX = "/api/";
-    private static final String STARTING = "This node is starting or waiting for other nodes.";
+    public static final String STARTING = "This node is starting or waiting for other nodes.";
 
     private final HttpServer server;
     private final AllowedHosts hosts;

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /// @param recovery the progress of log recovery or of a restore, or an empty string when it is
 ///   complete
 /// @param minInsyncReplicas the setting's value by topic name
-/// @param quorumProblem why the metadata quorum has no majority, or an empty string
+/// @param clusterProblem why the metadata quorum has no majority or the node has not completed its
+///   start; or an empty string
 /// @param localProblem which disk of this node is stalled, or how it is impaired; or an empty
 ///   string
 /// @param warnings the problems with which the node is still ready
@@ -29,7 +30,7 @@ public record HealthRoutes(
         Supplier<String> failure,
         Supplier<String> recovery,
         ToIntFunction<String> minInsyncReplicas,
-        Supplier<String> quorumProblem,
+        Supplier<String> clusterProblem,
         Supplier<String> localProblem,
         Supplier<List<String>> warnings) {
     static final String LIVENESS_PATH = "/livez";
@@ -93,9 +94,9 @@ public record HealthRoutes(
         if (!stall.isEmpty()) {
             return visible(names, stall, "This node is stalled or impaired.");
         }
-        var noMajority = quorumProblem.get();
-        if (!noMajority.isEmpty()) {
-            return noMajority;
+        var waiting = clusterProblem.get();
+        if (!waiting.isEmpty()) {
+            return waiting;
         }
         var self = image.get().node(nodeId);
         if (self == null) {

@@ -5,6 +5,7 @@ import io.moldau.metadata.BalancerCommand;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.NodeLoad;
@@ -123,7 +124,8 @@ final class BalancerRunner implements AutoCloseable {
 
     private void tick() {
         var current = quorum.controllerRole();
-        if (current.isEmpty()) {
+        // A request for metrics or the status also leads here, before the balancer is started.
+        if (current.isEmpty() || !MinimumLevel.isReached(quorum.image())) {
             core = null;
             return;
         }

@@ -6,7 +6,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.HostPort;
-import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.metadata.balancer.command.BalancerStatusCodec;
@@ -67,7 +67,7 @@ public final class BalancerService implements AutoCloseable {
     ///   not paused
     public CompletableFuture<BalancerStatus> describe(boolean preview) {
         var image = quorum.image();
-        if (!image.supports(FeatureLevel.BALANCER)) {
+        if (!MinimumLevel.isReached(image)) {
             return CompletableFuture.completedFuture(BalancerStatus.UNAVAILABLE);
         }
         int controller = quorum.leaderId().orElse(-1);

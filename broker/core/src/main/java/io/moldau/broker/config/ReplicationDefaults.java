@@ -45,10 +45,11 @@ public final class ReplicationDefaults {
         return awaitsInitialBrokers(image) ? REPLICAS : Math.clamp(brokers, 1, REPLICAS);
     }
 
-    /// A new cluster leaves its initial level when all of its members have registered. If some are
+    /// A new cluster reaches its final level when all of its members have registered. If some are
     /// only controllers, the missing ones may be too.
     private static boolean awaitsInitialBrokers(ClusterImage image) {
-        return image.featureLevel() == FeatureLevel.INITIAL.number()
+        return !image.supports(FeatureLevel.DERIVED_REPLICATION)
+                && image.isAboutToReach(FeatureLevel.DERIVED_REPLICATION)
                 && image.configs(ALL_NODES).containsKey(FACTOR_MARK)
                 && image.brokers().size() == image.nodes().size();
     }

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.ClusterResource;
@@ -54,6 +55,7 @@ final class AccessPlugins implements AutoCloseable {
     private final List<AutoCloseable> configured = new ArrayList<>();
     private final List<PluginExecutor> executors = new ArrayList<>();
     private @Nullable PluginAuthorizer authorizer;
+    private @Nullable CompletableFuture<Boolean> ready;
     private AdminPolicies policies = AdminPolicies.NONE;
 
     /// @throws InvalidSettingException if a setting is invalid or a plug-in cannot be created
@@ -130,18 +132,31 @@ final class AccessPlugins implements AutoCloseable {
         return policies;
     }
 
+    /// Like [#start], but does not wait.
+    void beginStart(BrokerConfig config, String clusterId, List<BoundListener> bound) {
+        if (authorizer == null || ready != null) {
+            return;
+        }
+        var server = ServerInfo.of(config, clusterId, bound);
+        try {
+            ready = plugins.call(() -> authorizer.start(server)).thenApply(_ -> true);
+        } catch (Throwable failure) {
+            throw startFailure(Authorizers.SETTING, authorizerPlugin, "start()", failure);
+        }
+    }
+
     /// Starts the authorizer plug-in and waits, without a time limit as in Kafka, until it is ready
     /// for every listener. Each listener serves requests as soon as the plug-in is ready for it.
     ///
     /// @param bound the client listeners, with their actual ports
     /// @throws InvalidSettingException if the plug-in fails to start
     void start(BrokerConfig config, String clusterId, List<BoundListener> bound) {
-        if (authorizer == null) {
+        beginStart(config, clusterId, bound);
+        if (ready == null) {
             return;
         }
         var server = ServerInfo.of(config, clusterId, bound);
         try {
-            var ready = plugins.call(() -> authorizer.start(server)).thenApply(_ -> true);
             while (!ready.copy()
                     .completeOnTimeout(false, LOG_INTERVAL_MS, TimeUnit.MILLISECONDS)
                     .join()) {

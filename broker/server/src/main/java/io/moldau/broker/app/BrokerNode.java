@@ -1,10 +1,12 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.AdminServer;
 import io.moldau.broker.api.ClientGate;
 import io.moldau.broker.api.CoordinatorTopic;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
+import io.moldau.broker.api.MinimumLevelGate;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.app.backup.BackupSetup;
 import io.moldau.broker.app.backup.ClusterRestore;
@@ -42,6 +44,7 @@ import io.moldau.env.MemoryBudget;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.metadata.UserImage;
 import io.moldau.peer.DnsCache;
 import io.moldau.quorum.MetadataQuorum;
@@ -68,9 +71,12 @@ public final class BrokerNode implements AutoCloseable {
     private static final long FIRST_ACCEPT_DELAY_MS_MAX = 5_000;
 
     private final Clock clock;
+    private final List<UserImage> users;
+    private final StartOptions options;
     private final Components components = new Components();
     private final List<Subsystem> subsystems = new ArrayList<>();
     private final CompletableFuture<String> failure = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
 
     private BrokerConfig config;
     private ClusterMembership membership;
@@ -81,6 +87,7 @@ public final class BrokerNode implements AutoCloseable {
     private ClusterServices clusterServices;
     private SocketServer socketServer;
     private AdminEndpoint admin;
+    private AdminApi adminApi;
     private Optional<String> registryUrl = Optional.empty();
     private AccessPlugins accessPlugins;
     private AuditSubsystem audit;
@@ -91,11 +98,16 @@ public final class BrokerNode implements AutoCloseable {
     private InitialNodes initialNodes;
     private BooleanSupplier isReady;
     private boolean isFirstStart;
+    private boolean continuesRestore;
+    private volatile boolean isStarted;
     private volatile boolean isRegistered;
     private volatile boolean isCreatingUsers;
 
-    private BrokerNode(BrokerConfig config, Clock clock) {
+    private BrokerNode(BrokerConfig config, List<UserImage> users, Clock clock, StartOptions options) {
         this.config = config;
+        this.users = users;
+        this.options = options;
+        this.isCreatingUsers = !users.isEmpty() || !config.initialUsers().isEmpty();
         this.clock = clock;
     }
 
@@ -116,19 +128,24 @@ public final class BrokerNode implements AutoCloseable {
     /// @param users the users to create if they do not exist
     public static BrokerNode start(
             BrokerConfig config, List<UserImage> users, Clock clock, StartOptions options) {
-        DnsCache.configure();
-        var node = new BrokerNode(config, clock);
-        node.isCreatingUsers = !users.isEmpty() || !config.initialUsers().isEmpty();
+        var node = open(config, users, clock, options);
         try {
-            node.open(options);
-            if (node.isFirstStart) {
-                InitialUserCreator.seed(node.quorum, config.initialUsers());
-            }
-            InitialUserCreator.rejectMisspelled(users, node.quorum.image());
-            InitialUserCreator.ensure(node.quorum, users);
-            node.isCreatingUsers = false;
-            node.socketServer.startAccepting();
-            node.accessPlugins.start(node.config, node.clusterId(), node.listeners());
+            var _ = node.awaitServing();
+            return node;
+        } catch (RuntimeException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    /// Runs the first half of [#start], and returns when the node is registered. The caller must
+    /// call [#awaitServing()], and may meanwhile stop the node from another thread.
+    public static BrokerNode open(
+            BrokerConfig config, List<UserImage> users, Clock clock, StartOptions options) {
+        DnsCache.configure();
+        var node = new BrokerNode(config, users, clock, options);
+        try {
+            node.open();
             return node;
         } catch (QuorumStartException e) {
             node.close();
@@ -142,7 +159,7 @@ public final class BrokerNode implements AutoCloseable {
         }
     }
 
-    private void open(StartOptions options) {
+    private void open() {
         var hung = StartupDiskCheck.findHung(config, Disk.system());
         // Runs next, so that an invalid certificate is reported before anything else is opened.
         boolean hasStartedBefore = ClusterMembership.hasStartedBefore(config);
@@ -156,7 +173,7 @@ public final class BrokerNode implements AutoCloseable {
         var directories = components.add(DataDirectories.open(config, plan.data(), clock));
         isFirstStart = directories.identity().isEmpty();
         var intent = new RestoreIntent(config);
-        boolean continuesRestore = options.restore() == null && intent.isContinued();
+        continuesRestore = options.restore() == null && intent.isContinued();
         if (options.restore() != null) {
             intent.write();
         }
@@ -191,7 +208,7 @@ public final class BrokerNode implements AutoCloseable {
                         config, membership.link(), node.settings(), quorum, replicas, failure);
         add(components.add(clusterServices));
         var coordinators = add(CoordinatorSubsystem.open(node, replicas));
-        var cluster = add(ClusterSubsystem.start(node, storage, admin::quorumProblem));
+        var cluster = add(ClusterSubsystem.start(node, storage, this::clusterProblem));
         isReady = () -> cluster.health().isReady();
         var shared = handlerDependencies(node);
         groupsTopic = shared.groupsTopic();
@@ -229,19 +246,14 @@ public final class BrokerNode implements AutoCloseable {
         node.settings().enableWarnings();
         initialNodes =
                 new InitialNodes(quorum, isFirstStart ? membership.summary().nodeIds().size() : 0);
-        var network = add(bindListeners(node, authentication, router, telemetry, options));
+        var network = add(bindListeners(node, authentication, router, telemetry));
         add(JmxSubsystem.open(cluster, coordinators, shareGroups, network, remoteStats));
         register(node, directories, replicas.logManager(), report);
-        subsystems.forEach(Subsystem::start);
-        initialNodes.await(failure);
-        if (continuesRestore) {
-            continueRestore(intent);
-        }
 
         var monitoring = new Monitoring(List.copyOf(subsystems));
         var registry =
                 RegistryEndpoint.of(config).map(endpoint -> new SchemaRegistryPort(node, endpoint));
-        var adminApi =
+        adminApi =
                 new AdminApi(
                         membership,
                         coordinators,
@@ -261,9 +273,57 @@ public final class BrokerNode implements AutoCloseable {
         membership.link().ifPresent(adminApi::connect);
         registryUrl = registry.map(port -> port.open(security, adminApi));
         monitoring.start(node, admin, adminApi);
-        if (membership.link().isEmpty() && options.acceptsNewNodes()) {
-            openInterNodePortAsync(adminApi);
         }
+
+    /// Waits for the [MinimumLevel], starts everything that needs it, and returns when the node
+    /// serves clients.
+    ///
+    /// @return false if the node was stopped first
+    /// @throws StartupException if the node cannot start; it must then be closed
+    public boolean awaitServing() {
+        if (!MinimumLevel.isReached(image())) {
+            // An operator may have to remove a node, which the authorizer must allow.
+            accessPlugins.beginStart(config, clusterId(), listeners());
+            MinimumLevelWait.await(
+                    quorum, CompletableFuture.anyOf(failure, stopping), options.onWaiting());
+        }
+        synchronized (stopping) {
+            if (stopping.isDone()) {
+                return false;
+            }
+            if (!MinimumLevel.isReached(image())) {
+                throw new StartupException(ExitReason.FAILURE, failure.join());
+            }
+            startServing();
+            return true;
+        }
+    }
+
+    private void startServing() {
+        subsystems.forEach(Subsystem::start);
+        initialNodes.await(failure);
+        if (continuesRestore) {
+            continueRestore(new RestoreIntent(config));
+        }
+        isStarted = true;
+        if (membership.link().isEmpty() && options.acceptsNewNodes()) {
+            openInterNodePortAsync();
+        }
+        if (isFirstStart) {
+            InitialUserCreator.seed(quorum, config.initialUsers());
+        }
+        InitialUserCreator.rejectMisspelled(users, quorum.image());
+        InitialUserCreator.ensure(quorum, users);
+        isCreatingUsers = false;
+        socketServer.startAccepting();
+        accessPlugins.start(config, clusterId(), listeners());
+    }
+
+    private String clusterProblem() {
+        var noMajority = admin.quorumProblem();
+        return isStarted || !noMajority.isEmpty()
+                ? noMajority
+                : MinimumLevel.problem(image()).orElse(AdminServer.STARTING);
     }
 
     private void commitClusterDefaults(NodeContext node) {
@@ -319,12 +379,11 @@ public final class BrokerNode implements AutoCloseable {
             NodeContext node,
             ClientSecurity authentication,
             RequestRouter router,
-            ClientTelemetry telemetry,
-            StartOptions options) {
+            ClientTelemetry telemetry) {
         var replicas = storage.replicaManager();
         var clientRouter =
                 ClientGate.wrap(
-                        options.routerDecorator().apply(router, quorum::image),
+                        MinimumLevelGate.wrap(options.routerDecorator().apply(router, quorum::image), quorum::image),
                         replicas::hasStaleMetadata,
                         () ->
                                 (isFirstStart && !isRegistered)
@@ -498,7 +557,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /// Opens the inter-node port in the background. A standalone node already serves its clients
     /// and does not need that port to do so.
-    private void openInterNodePortAsync(AdminApi adminApi) {
+    private void openInterNodePortAsync() {
         var opening =
                 Thread.ofPlatform()
                         .name("cluster-port")
@@ -623,6 +682,9 @@ public final class BrokerNode implements AutoCloseable {
     /// Like [#close()]. Returns false if a disk does not respond, so that the shutdown is
     /// incomplete and the process must exit.
     public boolean shutDown() {
+        synchronized (stopping) {
+            stopping.complete(null);
+        }
         if (storage == null) {
             components.close();
             return true;

@@ -22,14 +22,14 @@ record ClusterSubsystem(
         NodeContext node,
         PartitionChangeCounters changes,
         StorageSubsystem storage,
-        Supplier<String> quorumProblem)
+        Supplier<String> clusterProblem)
         implements Subsystem {
 
     static ClusterSubsystem start(
-            NodeContext node, StorageSubsystem storage, Supplier<String> quorumProblem) {
+            NodeContext node, StorageSubsystem storage, Supplier<String> clusterProblem) {
         var changes = new PartitionChangeCounters(node.nodeId());
         node.quorum().onPublished(changes);
-        return new ClusterSubsystem(node, changes, storage, quorumProblem);
+        return new ClusterSubsystem(node, changes, storage, clusterProblem);
     }
 
     @Override
@@ -83,7 +83,7 @@ record ClusterSubsystem(
                                 ? "The cluster is being restored from a backup."
                                 : storage.logStats().recovery(),
                 node.settings()::minInsyncReplicas,
-                quorumProblem,
+                clusterProblem,
                 health::problem,
                 health::warnings);
     }

@@ -21,6 +21,7 @@ final class InitialNodes {
 
     private final CompletableFuture<Void> registered = new CompletableFuture<>();
 
+    private final long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_S);
     private final int memberCount;
 
     /// @param memberCount the known members of the quorum; 0 if this node has started before
@@ -60,7 +61,7 @@ final class InitialNodes {
     /// node has failed.
     void await(CompletableFuture<String> failure) {
         CompletableFuture.anyOf(registered, failure)
-                .completeOnTimeout(null, TIMEOUT_S, TimeUnit.SECONDS)
+                .completeOnTimeout(null, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
                 .join();
         if (registered.complete(null) && !failure.isDone()) {
             LOGGER.atWarn()

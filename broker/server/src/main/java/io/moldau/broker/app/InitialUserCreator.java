@@ -6,8 +6,6 @@ import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.InitialUser;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SaltedCredential;
@@ -20,28 +18,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Creates the users that the node was started with, as soon as the cluster's feature level
-/// supports users.
-final class InitialUserCreator implements ImageListener {
+/// Creates the users that the node was started with.
+final class InitialUserCreator {
     private static final Logger LOGGER = LoggerFactory.getLogger(InitialUserCreator.class);
 
-    /// A new cluster reaches that feature level shortly after its first node has registered.
+    /// The start does not wait longer for a quorum that has lost its majority.
     private static final long TIMEOUT_MS = 10_000;
 
-    private final MetadataQuorum quorum;
-    private final List<UserImage> users;
-    private final AtomicBoolean submitted = new AtomicBoolean();
-    private final CompletableFuture<Void> completed = new CompletableFuture<>();
-
-    private InitialUserCreator(MetadataQuorum quorum, List<UserImage> users) {
-        this.quorum = quorum;
-        this.users = users;
-    }
+    private InitialUserCreator() {}
 
     /// A user that exists is accepted with any name, so that a node that an earlier version has
     /// started with it starts again.
@@ -54,23 +42,17 @@ final class InitialUserCreator implements ImageListener {
         }
     }
 
-    /// Creates the missing users and waits for the result. If the cluster's feature level does not
-    /// support users yet, logs a warning and returns at once; they are created when it is raised.
+    /// Creates the missing users and waits for the result.
     static void ensure(MetadataQuorum quorum, List<UserImage> requested) {
-        var users = requested.stream().filter(user -> !exists(user, quorum.image())).toList();
-        if (users.isEmpty()) {
-            return;
-        }
-        var creator = new InitialUserCreator(quorum, users);
-        quorum.follow(creator::maybeCreateUsers, creator);
-        if (!quorum.image().isNew() && !creator.submitted.get()) {
-            LOGGER.atWarn()
-                    .log(
-                            "initial users are not created until every node runs this version and"
-                                    + " 'moldau cluster upgrade finalize' has been run");
-            return;
-        }
-        creator.completed.completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS).join();
+        var creations =
+                requested.stream()
+                        .filter(user -> !exists(user, quorum.image()))
+                        .map(user -> create(quorum, user))
+                        .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(creations)
+                .exceptionally(_ -> null)
+                .completeOnTimeout(null, TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /// Creates the users of a new cluster. Does nothing if the cluster has users, so that a joining
@@ -98,21 +80,9 @@ final class InitialUserCreator implements ImageListener {
                         .toList());
     }
 
-    @Override
-    public void onImageChanged(ClusterImage before, ClusterImage after) {
-        maybeCreateUsers(after);
-    }
 
-    private void maybeCreateUsers(ClusterImage image) {
-        if (image.supports(FeatureLevel.SECURITY) && submitted.compareAndSet(false, true)) {
-            var creations = users.stream().map(this::create).toArray(CompletableFuture<?>[]::new);
-            var _ =
-                    CompletableFuture.allOf(creations)
-                            .whenComplete((_, _) -> completed.complete(null));
-        }
-    }
 
-    private CompletableFuture<?> create(UserImage user) {
+    private static CompletableFuture<?> create(MetadataQuorum quorum, UserImage user) {
         return quorum.submit(new EnsureUser(user))
                 .whenComplete((outcome, error) -> {
                     // A command whose outcome is unknown may have been applied.

@@ -10,6 +10,7 @@ import io.moldau.broker.config.RegistryEndpoint;
 import io.moldau.broker.registry.api.RegistryApi;
 import io.moldau.broker.registry.api.RegistryServer;
 import io.moldau.env.HostPort;
+import io.moldau.metadata.MinimumLevel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -70,6 +71,10 @@ final class SchemaRegistryPort {
                         AdminEndpoint.allowedHosts(node.config(), listen),
                         new Authenticator(policy, "registry", node.clock()),
                         caller -> {
+                            MinimumLevel.problem(node.quorum().image())
+                                    .ifPresent(problem -> {
+                                        throw ApiException.of(Errors.BROKER_NOT_AVAILABLE, problem);
+                                    });
                             if (node.isRestoring()) {
                                 throw ApiException.of(
                                         Errors.BROKER_NOT_AVAILABLE,

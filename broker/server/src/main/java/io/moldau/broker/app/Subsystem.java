@@ -36,8 +36,8 @@ interface Subsystem {
     /// and so calls this after [#start()] on another thread, or never.
     default void connect(PeerLink link) {}
 
-    /// Starts the work that requires the node to be registered. The listeners already serve
-    /// requests.
+    /// Starts the work that requires the node to be registered and the cluster to have the minimum
+    /// feature level. The listeners and the admin endpoint already serve requests.
     default void start() {}
 
     /// Returns new instances on each call, because every reader needs its own.

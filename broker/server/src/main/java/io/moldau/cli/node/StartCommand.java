@@ -122,7 +122,7 @@ public class StartCommand extends MoldauCommand {
         shutdown.install();
         var service = ServiceStatus.ofThisProcess();
         var node =
-                BrokerNode.start(
+                BrokerNode.open(
                         StoredCluster.reachableByPeers(config),
                         users,
                         Clock.system(),
@@ -130,8 +130,11 @@ public class StartCommand extends MoldauCommand {
                                 .withOnWaiting(service::onWaiting));
         shutdown.onStarted(node);
         try {
+            if (!node.awaitServing()) {
+                return;
+            }
             awaitReady(node);
-        } catch (StartupException failure) {
+        } catch (RuntimeException failure) {
             shutdown.uninstall();
             node.close();
             throw failure;

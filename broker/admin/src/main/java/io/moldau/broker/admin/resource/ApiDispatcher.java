@@ -37,6 +37,7 @@ import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.env.Clock;
+import io.moldau.metadata.MinimumLevel;
 import io.moldau.quorum.QuorumStatus;
 import java.io.IOException;
 import java.net.URI;
@@ -120,7 +121,7 @@ public final class ApiDispatcher implements HttpApi {
     public Download respond(HttpExchange exchange) throws IOException {
         var peer = HttpPeer.of(exchange);
         authenticator.checkConnection(peer);
-        requireRestored();
+        requireServing();
         var byMethod = find(exchange.target());
         var match = byMethod.get(exchange.method());
         if (match == null) {
@@ -139,7 +140,7 @@ public final class ApiDispatcher implements HttpApi {
     /// @throws ApiException for a status other than 200
     public Download respond(
             Caller caller, String method, URI target, byte[] body, boolean isForThisNodeOnly) {
-        requireRestored();
+        requireServing();
         var byMethod = find(target);
         byMethod.remove("HEAD");
         var match = byMethod.get(method);
@@ -160,7 +161,11 @@ public final class ApiDispatcher implements HttpApi {
         return handleAs(caller, nodes, route, target, bind(match, target, body, BODY_BYTES_MAX));
     }
 
-    private void requireRestored() {
+    private void requireServing() {
+        MinimumLevel.problem(cluster.image())
+                .ifPresent(problem -> {
+                    throw ApiException.of(Errors.BROKER_NOT_AVAILABLE, problem);
+                });
         if (isRestoring.getAsBoolean()) {
             throw ApiException.of(
                     Errors.BROKER_NOT_AVAILABLE,

@@ -1,0 +1,68 @@
+package io.moldau.metadata;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
+
+/// The rule that a node serves clients only at [FeatureLevel#MINIMUM] or above.
+///
+/// Below that level a node runs the quorum, the controller and replication, and nothing else that
+/// depends on a level. The controller raises the level when no registered node is outdated. A node
+/// is outdated if it has last registered with a version that does not support the minimum level.
+@NullMarked
+public final class MinimumLevel {
+    public static final String UPGRADE_STEP =
+            "To upgrade from 0.4.0 or earlier, stop all nodes, replace the executable on each, and start all nodes.";
+
+    private MinimumLevel() {}
+
+    public static boolean isReached(ClusterImage image) {
+        return image.featureLevel() >= FeatureLevel.MINIMUM;
+    }
+
+    /// Returns the ids of the registered nodes that prevent the raise, in ascending order.
+    public static List<Integer> outdatedNodes(ClusterImage image) {
+        return image.nodes().values().stream()
+                .filter(MinimumLevel::isOutdated)
+                .map(NodeImage::id)
+                .sorted()
+                .toList();
+    }
+
+    /// Returns true if an outdated node is unfenced, and so may be serving clients.
+    public static boolean hasLiveOutdatedNode(ClusterImage image) {
+        return !isReached(image)
+                && image.nodes().values().stream()
+                        .anyMatch(node -> isOutdated(node) && !node.fenced());
+    }
+
+    private static boolean isOutdated(NodeImage node) {
+        return node.featureLevel() < FeatureLevel.MINIMUM;
+    }
+
+    /// Returns why the cluster serves no clients and what to do; empty if it has the minimum level.
+    public static Optional<String> problem(ClusterImage image) {
+        return isReached(image)
+                ? Optional.empty()
+                : Optional.of(
+                        "The cluster is at feature level %s, and this version serves clients only from level %s. %s"
+                                .formatted(
+                                        image.featureLevel(), FeatureLevel.MINIMUM, remedy(image)));
+    }
+
+    private static String remedy(ClusterImage image) {
+        var outdated = outdatedNodes(image);
+        if (!outdated.isEmpty()) {
+            return "Nodes that have not started with this version: %s. %s If a node is lost, remove it with 'moldau nodes remove NODE --force'."
+                    .formatted(
+                            outdated.stream()
+                                    .map(String::valueOf)
+                                    .collect(Collectors.joining(", ")),
+                            UPGRADE_STEP);
+        }
+        return image.isNew()
+                ? "The cluster is new, and the controller raises the level when its nodes have registered."
+                : "The controller is about to raise the level. If it runs 0.5.0, run 'moldau cluster upgrade finalize'.";
+    }
+}
