@@ -76,16 +76,14 @@ public record ConsumerGroupImage(
     /// An assignment protocol that a classic member supports, with the member's metadata for it.
     public record Protocol(String name, ByteString metadata) {}
 
-    /// Returns the heap of the members' lists of topics.
-    ///
-    /// @param areShared whether equal lists count once
-    public long topicNamesBytes(boolean areShared) {
+    /// Returns the heap of the members' lists of topics, in which equal lists count once.
+    public long topicNamesBytes() {
         var counts = new HashMap<List<String>, Integer>();
         members.values().forEach(member -> counts.merge(member.topics(), 1, Integer::sum));
         return counts.entrySet().stream()
                 .mapToLong(each ->
                         HeapSize.ofTopicNames(each.getKey())
-                                * (areShared && isShareable(each.getKey()) ? 1 : each.getValue()))
+                                * ( isShareable(each.getKey()) ? 1 : each.getValue()))
                 .sum();
     }
 

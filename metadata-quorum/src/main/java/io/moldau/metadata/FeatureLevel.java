@@ -4,7 +4,8 @@ package io.moldau.metadata;
 ///
 /// Feature levels determine what nodes may write to the metadata log and snapshots and send to each
 /// other. A feature is used only after the cluster has finalized its level. The numbers are stored
-/// and transmitted, and must never change.
+/// and transmitted, and must never change. A feature up to [#MINIMUM] is listed only if a stored
+/// log, a backup or the code that runs below that level depends on it.
 public enum FeatureLevel {
     /// The first release. Every release supports this level.
     INITIAL(1),
@@ -15,14 +16,8 @@ public enum FeatureLevel {
     /// [MetadataCommand.AlterPartitionBatch].
     ALTER_PARTITION_BATCHES(2),
 
-    /// Transactions.
-    TRANSACTIONS(2),
-
     /// Users, ACLs and quotas.
     SECURITY(3),
-
-    /// Consumer groups (KIP-848).
-    CONSUMER_GROUPS(3),
 
     /// [OffsetHistory], which snapshots contain.
     OFFSET_HISTORY(3),
@@ -35,9 +30,6 @@ public enum FeatureLevel {
     /// over pending transactional offsets; aborting a fenced producer's transaction uses a separate
     /// epoch.
     ORDERED_TRANSACTIONS(5),
-
-    /// Commands of up to 8 MiB instead of 2 MiB.
-    LARGE_COMMANDS(5),
 
     /// Replication streams per shard, in plain frames instead of gRPC calls.
     SHARD_STREAMS(6),
@@ -55,12 +47,6 @@ public enum FeatureLevel {
 
     /// The balancer's state, and nodes that are being drained.
     BALANCER(7),
-
-    /// Recovery of a cluster that has lost its quorum.
-    RECOVERY(7),
-
-    /// The calls with which a node serves the admin API for the whole cluster.
-    ADMIN_API(7),
 
     /// Deleted topics that can be restored.
     TOPIC_TRASH(7),
@@ -93,18 +79,11 @@ public enum FeatureLevel {
     /// of a cluster does not record its topic IDs as deleted.
     PLANNED_RESTORES(12),
 
-    /// Parallel uploads of a partition, commits of several segments at once, and remote logs that
-    /// record lost offsets.
-    TIERED_REPAIRS(12),
-
     /// The claims that prove which cluster owns the objects in a store, and moves between stores.
     STORE_CLAIMS(12),
     /// The report that a last known leader has lost its log, and the restoration of the replicas of
     /// pinned partitions and within one node. The intact replicas of a node that has lost others.
     REPLICA_REPAIRS(13),
-    /// Dynamic values of the connection limits and of other settings that earlier versions read
-    /// only at the start.
-    DYNAMIC_LIMITS(13),
     /// An EndTxn that bumps the epoch is not taken for a retry of one that did not.
     STRICT_END_RETRIES(13),
 
@@ -129,17 +108,11 @@ public enum FeatureLevel {
     /// Commands and snapshots do not repeat the subscriptions of a consumer group's members.
     SHARED_SUBSCRIPTIONS(17),
 
-    /// A group's command that exceeds a log entry is compressed.
-    COMPRESSED_COMMANDS(17),
-
     /// The schema registry.
     SCHEMA_REGISTRY(18),
 
     /// [RebalanceLog], and the command that adds to it.
     REBALANCE_LOG(19),
-
-    /// A topic can be restored from a backup that an earlier cluster with the same ID has made.
-    UNLISTED_BACKUPS(19),
 
     /// The leaders of a promoted topic report where its copy has ended.
     PROMOTED_ENDS(19),

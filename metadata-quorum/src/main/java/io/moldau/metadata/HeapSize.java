@@ -60,7 +60,7 @@ public final class HeapSize {
         return switch (value) {
             case null -> 0;
             case String text -> ofString(text);
-            case ConsumerGroupImage group -> ofRecord(group, null) + group.topicNamesBytes(true);
+            case ConsumerGroupImage group -> ofRecord(group, null) + group.topicNamesBytes();
             case TopicNames _ -> 0; // Counted once for each group.
             case Record record -> ofRecord(record, null);
             case Integer number -> number == number.byteValue() ? 0 : BOX_BYTES;

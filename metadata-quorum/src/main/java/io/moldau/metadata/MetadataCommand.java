@@ -262,7 +262,7 @@ public sealed interface MetadataCommand {
     /// A command of a group's coordinator. It contains the coordinator's epoch at every feature
     /// level, and is rejected if that is stale.
     sealed interface GroupCommand extends MetadataCommand {
-        /// The most metadata that a group may have from [FeatureLevel#COMPRESSED_COMMANDS] on.
+        /// The most metadata that a group may have.
         int COMPRESSIBLE_BYTES_MAX = 32 << 20;
 
         Role.GroupCoordinator coordinator();

@@ -10,8 +10,8 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
-import io.moldau.metadata.machine.RoleSubmitter;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
 import io.moldau.quorum.common.LeadershipNotifier;
@@ -29,7 +29,6 @@ import io.moldau.quorum.submit.AppliedIndex;
 import io.moldau.quorum.submit.CommandSubmitter;
 import io.moldau.quorum.submit.CommitTimes;
 import io.moldau.quorum.submit.EntryAppender;
-import io.moldau.quorum.submit.Submission;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -67,7 +66,6 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     private final LeadershipNotifier leadership = new LeadershipNotifier();
     private final RaftLink link;
     private final CommandSubmitter submitter;
-    private final RoleSubmitter roles;
     private final PeerAddressRegistry addresses =
             new PeerAddressRegistry(this::registeredAddress, this::nodeEpoch);
     private final QuorumRuntime runtime;
@@ -84,8 +82,6 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
                         this::leaderAppender,
                         () -> image().featureLevel(),
                         config.timeouts().submitMs());
-        this.roles =
-                new RoleSubmitter(this::image, this::term, this::barrierBefore, submitter::submit);
         this.link = new RaftLink(config.timeouts(), this::stalledMs, leadership);
         this.runtime = new QuorumRuntime(config, directory, link, failure, addresses);
         this.membership =
@@ -264,13 +260,9 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// the command is not applied within 10 s.
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return BrokerOnlyPlacement.submit(command, image(), placed -> roles.submit(role, placed));
+        return BrokerOnlyPlacement.submit(command, image(), placed -> submitter.submit(SubmittedCommand.at(image(), role, placed)));
     }
 
-    /// A barrier must not make an urgent command wait for the others.
-    private CompletableFuture<?> barrierBefore(MetadataCommand command) {
-        return Submission.isUrgent(command) ? urgentBarrier() : barrier();
-    }
 
     /// Completes when [#image()] includes everything that any node acknowledged before this call.
     /// This costs one log entry, which concurrent callers share.

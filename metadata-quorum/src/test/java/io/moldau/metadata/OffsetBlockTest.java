@@ -5,7 +5,6 @@ import static io.moldau.metadata.Images.node;
 import static io.moldau.metadata.Images.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.codec.CommandCodec;
 import io.moldau.metadata.machine.MetadataState;
@@ -83,7 +82,7 @@ class OffsetBlockTest {
                 }
             }
         }
-        var sent = CommandCodec.encode(CommandCodec.forFeatureLevel(commit, 2)).toByteArray();
+        var sent = CommandCodec.encode(CommandCodec.forLog(commit)).toByteArray();
         var state = state();
 
         state.apply(CommandCodec.decode(Command.parseFrom(sent)));
@@ -92,13 +91,6 @@ class OffsetBlockTest {
         assertThat(state.offsets().groups()).hasSize(expected.isEmpty() ? 0 : 1);
     }
 
-    @Test
-    void usesTheOldFormatBelowFeatureLevel2() {
-        var commit = new CommitOffsets("g", 1, -1, List.of(), -1);
-
-        assertThat(CommandCodec.forFeatureLevel(commit, 1)).isSameAs(commit);
-        assertThat(CommandCodec.forFeatureLevel(commit, 2)).isInstanceOf(CommitBlock.class);
-    }
 
     /// Bounds the size of a commit of 50 partitions, and the memory that each node allocates to
     /// apply it.
@@ -110,7 +102,7 @@ class OffsetBlockTest {
         }
         var commit =
                 new CommitOffsets("g", 1, -1, List.of(new TopicCommits(id(1), "t1", rows)), -1);
-        var sent = CommandCodec.encode(CommandCodec.forFeatureLevel(commit, 2)).toByteString();
+        var sent = CommandCodec.encode(CommandCodec.forLog(commit)).toByteString();
         assertThat(sent.size()).isLessThan(350);
         var state = state();
 

@@ -173,10 +173,8 @@ final class DataLossFaults {
     }
 
     void loseData(SimNode node, SimRandom random, SimFault fault) {
-        // Level 4 compares no logs, so it elects no synced replica after a second loss.
         boolean keepsAcknowledgedRecords =
                 cluster.scenario().flushesBeforeAck()
-                        && !cluster.scenario().startsAtLevel4()
                         && fault == SimFault.POWER_LOSS;
         if (!node.isAlive()
                 || !(keepsAcknowledgedRecords

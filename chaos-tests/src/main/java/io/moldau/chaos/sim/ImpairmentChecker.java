@@ -5,7 +5,6 @@ import static io.moldau.chaos.sim.world.InvariantViolation.require;
 import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.world.SimFault;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.SetImpairments;
 import io.moldau.metadata.Outcome;
@@ -100,14 +99,8 @@ final class ImpairmentChecker {
                 change);
     }
 
-    /// Describes an impairment that remains, or returns null if there is none. A lasting fault also
-    /// needs the feature level from which the controller records impairments.
-    @Nullable String unmetCondition() {
+    /// Describes an impairment that remains, or returns null if there is none.     @Nullable String unmetCondition() {
         var image = cluster.metadata().latestImage();
-        if (!image.supports(FeatureLevel.IMPAIRMENTS)
-                && cluster.scenario().lastingFault().isPresent()) {
-            return "the feature level is still %s".formatted(image.featureLevel());
-        }
         for (var node : image.nodes().values()) {
             if (node.isImpaired()) {
                 return "node %s is still impaired: %s".formatted(node.id(), node.impairments());

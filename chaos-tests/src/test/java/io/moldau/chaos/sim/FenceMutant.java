@@ -3,14 +3,9 @@ package io.moldau.chaos.sim;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimFault;
-import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
-import io.moldau.metadata.MetadataStore;
-import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.SubmittedCommand;
-import java.util.concurrent.CompletableFuture;
 
 /// Removes the fence of one role, so that the commands of a node that has lost the role take
 /// effect. The group coordinator's is `IS_NOT_FENCED` of each group mutant.
@@ -25,19 +20,6 @@ enum FenceMutant implements MutationHooks {
         @Override
         boolean canExpose(Scenario scenario) {
             return scenario.transactionsTopicReplicas() > 1;
-        }
-    },
-    /// Before the upgrade is finalized, the transaction coordinator submits without catching up.
-    TRANSACTION_COORDINATOR_BEFORE_UPGRADE("it had lost the coordinator's role") {
-        @Override
-        public MetadataStore transactionStore(MetadataStore store) {
-            return new DelegatingStore(store) {
-                @Override
-                public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-                    return store.submit(
-                            image().supports(FeatureLevel.ROLE_EPOCHS) ? role : Role.NONE, command);
-                }
-            };
         }
     },
     /// The quorum ignores the leader epoch in which markers were written.

@@ -83,9 +83,7 @@ class MutantTest {
     }
 
     @ParameterizedTest
-    @EnumSource(
-            mode = Mode.EXCLUDE,
-            names = "TRANSACTION_COORDINATOR_BEFORE_UPGRADE") // In NamedScenarioTest.
+    @EnumSource
     void detectsFenceMutant(FenceMutant mutant) {
         assertThat(assertDetected(mutant, mutant::canExpose)).contains(mutant.violation());
     }

@@ -47,12 +47,6 @@ enum NamedScenario {
     KEPT_EPOCHS_WITH_PAUSES(
             keepingEpochs(3, 2).faults(400, PAUSE).faults(150, COORDINATOR),
             Mark.FORMER_COORDINATOR_IS_FENCED),
-    KEPT_EPOCHS_BEFORE_UPGRADE(
-            shape(3, 2, TRANSACTIONS)
-                    .where(scenario -> hasMovingCoordinator(scenario) && scenario.startsAtLevel4())
-                    .faults(400, FENCING)
-                    .faults(600, ISOLATION),
-            Mark.FORMER_COORDINATOR_GETS_END_BEFORE_UPGRADE),
     KEPT_EPOCHS_WITH_DELAYED_REQUESTS(
             keepingEpochs(3, 2).faults(1_000, DUPLICATE),
             Mark.DELAYED_END_REACHES_COORDINATOR,
@@ -63,8 +57,7 @@ enum NamedScenario {
     KEPT_EPOCHS_WITH_POWER_CUTS(
             shape(3, 2, TRANSACTIONS, POWER_CUTS)
                     .faults(500, POWER_CUT)
-                    .where(scenario ->
-                            scenario.hasProducerThatKeepsEpoch() && !scenario.startsAtLevel4()),
+                    .where(Scenario::hasProducerThatKeepsEpoch),
             Mark.KEPT_EPOCH_LOSES_MARKER),
     GROUPS_WITH_PAUSES(shape(3, 2, GROUPS).faults(400, PAUSE), Mark.ABANDONED_GROUP_REQUEST_RUNS),
     COMPACTION_WITH_HUNG_DISK(
@@ -203,7 +196,7 @@ enum NamedScenario {
 
     private static Shape keepingEpochs(int replicas, int minIsr) {
         return shape(replicas, minIsr, TRANSACTIONS)
-                .where(scenario -> hasMovingCoordinator(scenario) && !scenario.startsAtLevel4());
+                .where(NamedScenario::hasMovingCoordinator);
     }
 
     private static boolean hasMovingCoordinator(Scenario scenario) {

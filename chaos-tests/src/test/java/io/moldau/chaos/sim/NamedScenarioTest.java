@@ -48,15 +48,6 @@ class NamedScenarioTest {
         assertThat(firstFailure(named, mutant)).get().asString().contains(violation);
     }
 
-    @Test
-    @Tag(Tier.FULL)
-    void detectsACoordinatorThatDoesNotCatchUpBeforeTheUpgrade() {
-        var mutant = FenceMutant.TRANSACTION_COORDINATOR_BEFORE_UPGRADE;
-
-        var failure = firstFailure(NamedScenario.KEPT_EPOCHS_BEFORE_UPGRADE, mutant);
-
-        assertThat(failure).get().asString().contains(mutant.violation());
-    }
 
     @ParameterizedTest
     @Tag(Tier.FULL)

@@ -73,12 +73,9 @@ import org.apache.kafka.common.config.ConfigResource;
 public final class CommandCodec {
     private CommandCodec() {}
 
-    /// Returns the representation of `command` to write to the log of a cluster at `featureLevel`.
-    public static MetadataCommand forFeatureLevel(MetadataCommand command, int featureLevel) {
-        return command instanceof CommitOffsets commit
-                        && FeatureLevel.OFFSET_BLOCKS.isIn(featureLevel)
-                ? new CommitBlock(commit.toBlock())
-                : command;
+    /// Returns the representation of `command` to write to the log.
+    public static MetadataCommand forLog(MetadataCommand command) {
+        return command instanceof CommitOffsets commit ? new CommitBlock(commit.toBlock()) : command;
     }
 
     /// Returns true if a cluster at `featureLevel` supports [AlterPartitionBatch].

@@ -1,7 +1,6 @@
 package io.moldau.metadata.codec;
 
 import com.google.protobuf.ByteString;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.proto.metadata.Command;
 import java.io.IOException;
@@ -22,9 +21,8 @@ public final class CommandCompression {
     private CommandCompression() {}
 
     /// Returns `encoded` itself if it may not be compressed.
-    public static Command compress(MetadataCommand command, Command encoded, int featureLevel) {
+    public static Command compress(MetadataCommand command, Command encoded) {
         if (!(command instanceof MetadataCommand.GroupCommand)
-                || !FeatureLevel.COMPRESSED_COMMANDS.isIn(featureLevel)
                 || encoded.getSerializedSize() > COMMAND_BYTES_MAX) {
             return encoded;
         }

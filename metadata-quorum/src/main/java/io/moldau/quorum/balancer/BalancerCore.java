@@ -4,7 +4,6 @@ import io.moldau.metadata.BalancerCommand.Move;
 import io.moldau.metadata.BalancerCommand.MoveReplicas;
 import io.moldau.metadata.BalancerImage;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.PartitionId;
@@ -87,17 +86,11 @@ public final class BalancerCore {
             case Tick(var latest, var current) -> {
                 image = latest;
                 settings = current;
-                if (image.supports(FeatureLevel.BALANCER)) {
-                    tick(nowMs, effects);
-                }
+                tick(nowMs, effects);
             }
             case LoadReported(int nodeId, var load) -> reports.onReported(nodeId, load);
             case CommandCompleted() -> isSubmitting = false;
-            case StatusRequested() -> {
-                if (image.supports(FeatureLevel.BALANCER)) {
-                    reports.refresh(image, nowMs - settings.reportIntervalMs(), nowMs, effects);
-                }
-            }
+            case StatusRequested() -> reports.refresh(image, nowMs - settings.reportIntervalMs(), nowMs, effects);
         }
         return effects;
     }
@@ -337,9 +330,6 @@ public final class BalancerCore {
     /// @param preview true to list the moves that the balancer would make if it were enabled and
     ///   not paused, and did not wait after a change of the nodes
     public BalancerStatus describe(boolean preview, long nowMs) {
-        if (!image.supports(FeatureLevel.BALANCER)) {
-            return BalancerStatus.UNAVAILABLE;
-        }
         var builder = new StatusBuilder(image, settings, nodes, reports, running, totals, nowMs);
         var status = builder.build(plan, queue.steps(), hasCurrentPlan());
         if (!preview || (settings.isEnabled(image) && !queue.isEmpty())) {

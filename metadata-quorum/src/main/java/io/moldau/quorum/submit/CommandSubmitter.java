@@ -2,7 +2,6 @@ package io.moldau.quorum.submit;
 
 import static io.moldau.env.Invariant.check;
 
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.codec.CommandCodec;
@@ -50,18 +49,12 @@ public final class CommandSubmitter {
     private static final int MAX_COMMANDS = 1000;
     private static final int MAX_BATCH_BYTES = 900 * 1024;
 
-    /// The largest log entry that nodes of every version accept. Batches stay well below it, but a
-    /// single command may fill it.
-    private static final int MAX_ENTRY_BYTES = 2 << 20;
-
-    /// The largest log entry from `FeatureLevel.LARGE_COMMANDS` on. Ratis allocates a write buffer
-    /// of this size.
+    /// The largest log entry. Batches stay well below it, but a single command may fill it. Ratis
+    /// allocates a write buffer of this size.
     public static final int MAX_LARGE_ENTRY_BYTES = 8 << 20;
 
     /// Leaves space in the entry for Ratis's fields and the batch header.
-    static final int MAX_COMMAND_BYTES = MAX_ENTRY_BYTES - 64 * 1024;
-
-    static final int MAX_LARGE_COMMAND_BYTES = MAX_LARGE_ENTRY_BYTES - 64 * 1024;
+    static final int MAX_COMMAND_BYTES = MAX_LARGE_ENTRY_BYTES - 64 * 1024;
 
     private static final long APPEND_TIMEOUT_MS = 5_000;
     private static final long RETRY_MS = 20;
@@ -103,21 +96,17 @@ public final class CommandSubmitter {
     }
 
     public CompletableFuture<Outcome> submit(SubmittedCommand requested) {
-        var command = CommandCodec.forFeatureLevel(requested.command(), featureLevel.getAsInt());
+        var command = CommandCodec.forLog(requested.command());
         var encoded = RoleCodec.encode(new SubmittedCommand(requested.role(), command));
-        int maxBytes =
-                FeatureLevel.LARGE_COMMANDS.isIn(featureLevel.getAsInt())
-                        ? MAX_LARGE_COMMAND_BYTES
-                        : MAX_COMMAND_BYTES;
-        if (encoded.getSerializedSize() > maxBytes) {
-            encoded = CommandCompression.compress(command, encoded, featureLevel.getAsInt());
+        if (encoded.getSerializedSize() > MAX_COMMAND_BYTES) {
+            encoded = CommandCompression.compress(command, encoded);
         }
-        if (encoded.getSerializedSize() > maxBytes) {
+        if (encoded.getSerializedSize() > MAX_COMMAND_BYTES) {
             return CompletableFuture.completedFuture(
                     new Outcome.Rejected(
                             Errors.MESSAGE_TOO_LARGE,
                             "The change has %s bytes, more than the metadata log's limit of %s."
-                                    .formatted(encoded.getSerializedSize(), maxBytes)));
+                                    .formatted(encoded.getSerializedSize(), MAX_COMMAND_BYTES)));
         }
         return enqueue(new Submission(command, encoded, new CompletableFuture<>(), deadline()));
     }

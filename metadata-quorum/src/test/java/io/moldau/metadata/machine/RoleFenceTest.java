@@ -38,10 +38,8 @@ import io.moldau.proto.link.TopicNames;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -281,39 +279,15 @@ class RoleFenceTest {
         start(FeatureLevel.ROLE_EPOCHS.number() - 1);
         pauseAndResume();
         forcePromotion();
-        var log = new ArrayList<SubmittedCommand>();
         var command = fence(2, state.image());
 
-        var outcome = submitter(log, () -> {}).submit(new Role.Controller(term), command).join();
+        var submitted = SubmittedCommand.at(state.image(), new Role.Controller(term), command);
 
-        assertThat(outcome).isInstanceOf(Outcome.Accepted.class);
-        assertThat(log).containsExactly(new SubmittedCommand(command));
+        assertThat(submitted).isEqualTo(new SubmittedCommand(command));
+        assertThat(submit(submitted)).isInstanceOf(Outcome.Accepted.class);
         assertThat(state.image().parts().firstBrokerEpoch()).isZero();
         assertThat(state.image().links().link(LINK).getCutoverId()).isZero();
     }
 
-    @Test
-    void aCommandThatTheFinalizationOvertakesIsSubmittedAgainWithItsRole() {
-        start(FeatureLevel.ROLE_EPOCHS.number() - 1);
-        var log = new ArrayList<SubmittedCommand>();
-        var submitter = submitter(log, () -> apply(new RaiseFeatureLevel("", FeatureLevel.NEWEST)));
-        var role = new Role.Controller(term);
 
-        var outcome = submitter.submit(role, fence(2, state.image())).join();
-
-        assertThat(outcome).isInstanceOf(Outcome.Accepted.class);
-        assertThat(log).extracting(SubmittedCommand::role).containsExactly(Role.NONE, role);
-    }
-
-    private RoleSubmitter submitter(List<SubmittedCommand> log, Runnable beforeEach) {
-        return new RoleSubmitter(
-                state::image,
-                () -> term,
-                _ -> CompletableFuture.completedFuture(null),
-                submitted -> {
-                    beforeEach.run();
-                    log.add(submitted);
-                    return CompletableFuture.completedFuture(submit(submitted));
-                });
-    }
 }

@@ -15,7 +15,6 @@ import io.moldau.broker.admin.report.GroupFilter;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
 import io.moldau.broker.admin.report.TopicReporter;
-import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.admin.route.Permission;
@@ -25,7 +24,6 @@ import io.moldau.broker.net.ConnectedClient;
 import io.moldau.broker.partition.PartitionReport;
 import io.moldau.broker.text.ControlCharacters;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.OffsetHistoryEntry;
 import io.moldau.metadata.UserImage;
 import io.moldau.proto.share.SharePartitionStatus;
@@ -38,7 +36,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 
 /// The routes that show records of the admin API in the [PageFormats]. The functions that supply
 /// the data may block.
@@ -179,10 +176,6 @@ public final class DiagnosticPages {
         Renderer renderer =
                 request -> {
                     var group = request.parameter("group");
-                    if (!image.get().supports(FeatureLevel.OFFSET_HISTORY)) {
-                        throw new ApiException(
-                                409, Errors.UNSUPPORTED_VERSION.name(), GroupFilter.NO_HISTORY);
-                    }
                     var visible =
                             new GroupFilter(request.names())
                                     .history(byGroup.apply(group), image.get());

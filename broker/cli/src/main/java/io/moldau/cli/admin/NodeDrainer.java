@@ -15,8 +15,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
-/// Moves all replicas off a node. The balancer does that if the cluster has one. Before an upgrade
-/// is finalized, the reassignments are planned here instead.
+/// Moves all replicas off a node. The balancer does that if the cluster has one. In a Kafka cluster,
+/// the reassignments are planned here instead.
 record NodeDrainer(Admin admin, BalancerClient balancer, CliSession session, ClusterState cluster) {
     private static final int LISTED_PARTITIONS_MAX = 5;
 
@@ -36,7 +36,7 @@ record NodeDrainer(Admin admin, BalancerClient balancer, CliSession session, Clu
     }
 
     /// Moves the replicas that can be moved, before a forced removal. The others do not prevent the
-    /// removal, because an upgrade cannot be finalized while a lost node is registered.
+    /// removal, because the feature level cannot be raised while a lost node is registered.
     ///
     /// @return false if the cluster has no balancer, in which case nothing is moved
     boolean drainForRemoval(int nodeId, boolean acceptDataLoss) throws Exception {

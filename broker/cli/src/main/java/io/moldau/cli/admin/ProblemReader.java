@@ -75,8 +75,8 @@ public record ProblemReader(Admin admin, Properties settings) {
     private List<Problem> fromNode(int controller) throws Exception {
         var features = admin.describeFeatures().featureMetadata().get().supportedFeatures();
         var levels = features.get(FeatureLevel.FEATURE_NAME);
-        if (levels == null || !FeatureLevel.IMPAIRMENTS.isIn(levels.maxVersion())) {
-            throw CliException.failure("The cluster runs Kafka or an earlier version of Moldau.");
+        if (levels == null) {
+            throw CliException.failure("The cluster runs Kafka.");
         }
         var brokers =
                 admin.describeCluster().nodes().get().stream()

@@ -4,7 +4,6 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.metadata.BalancerCommand;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.command.BalancerCodec;
 import io.moldau.metadata.balancer.command.BalancerStatusCodec;
@@ -33,7 +32,7 @@ public final class BalancerClient implements AutoCloseable {
         client = new EnvelopeClient(settings);
     }
 
-    /// Returns empty if the cluster has no balancer: it is Kafka, or its feature level is too low.
+    /// Returns empty if the cluster has no balancer: it is Kafka, or below the minimum feature level.
     public Optional<BalancerStatus> findStatus() throws InterruptedException {
         return describe(false);
     }
@@ -98,9 +97,7 @@ public final class BalancerClient implements AutoCloseable {
 
     private Optional<BalancerResponse> sendOnce(BalancerRequest request) throws IOException {
         var broker = client.cluster().anyBroker();
-        var required =
-                request.hasDescribeImpairments() ? FeatureLevel.IMPAIRMENTS : FeatureLevel.BALANCER;
-        return client.supports(broker, required)
+        return client.isMoldau(broker)
                 ? Optional.of(client.send(broker, request, BalancerResponse.parser()))
                 : Optional.empty();
     }

@@ -44,15 +44,9 @@ public final class EnvelopeClient implements AutoCloseable {
 
     /// Returns false for Kafka, which closes the connection on an Envelope and logs an error.
     public boolean isMoldau(HostPort broker) throws IOException {
-        return supports(broker, FeatureLevel.INITIAL);
+        return cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME) != null;
     }
 
-    /// Returns true if the broker is a Moldau node whose version has this level.
-    public boolean supports(HostPort broker, FeatureLevel level) throws IOException {
-        var feature =
-                cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME);
-        return feature != null && level.isIn(feature.maxVersion());
-    }
 
     /// Sends a request that needs no permission on a topic.
     public <T> T send(HostPort broker, MessageLite request, Parser<T> response) throws IOException {

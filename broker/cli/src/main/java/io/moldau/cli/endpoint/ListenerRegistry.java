@@ -20,7 +20,6 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.cli.common.Poller;
 import io.moldau.env.HostPort;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.io.IOException;
@@ -42,7 +41,7 @@ public final class ListenerRegistry implements RegistryTransport {
     private static final ApiError NOT_SUPPORTED =
             new ApiError(
                     ApiError.NO_REGISTRY,
-                    "The cluster has no schema registry: it is not a cluster of Moldau, or runs an earlier version.");
+                    "The cluster has no schema registry: it is not a cluster of Moldau.");
 
     /// @param error null for status 200
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
@@ -197,7 +196,7 @@ public final class ListenerRegistry implements RegistryTransport {
     }
 
     private Reply exchange(HostPort broker, PageRequest page) throws IOException {
-        if (!client().supports(broker, FeatureLevel.SCHEMA_REGISTRY)) {
+        if (!client().isMoldau(broker)) {
             return new Reply(404, new byte[0], NOT_SUPPORTED);
         }
         var response = client().send(broker, page, PageResponse.parser());

@@ -108,7 +108,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
             ComparisonOutput.print(result.getComparison(), session());
         } else {
             printStatus(
-                    "There is no comparison report until the cluster's upgrade is finalized; run 'moldau link verify'.");
+                    "There is no comparison report; run 'moldau link verify'.");
         }
     }
 

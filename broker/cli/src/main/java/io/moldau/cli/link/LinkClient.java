@@ -5,7 +5,6 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.env.HostPort;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.link.DescribeRequest;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
@@ -94,11 +93,6 @@ final class LinkClient implements AutoCloseable {
         if (!client.isMoldau(broker)) {
             throw CliException.failure(
                     "%s is not a Moldau node. -b names the Moldau cluster, and --from the source."
-                            .formatted(broker));
-        }
-        if (!client.supports(broker, FeatureLevel.CLUSTER_LINKS)) {
-            throw CliException.failure(
-                    "The version of Moldau at %s has no cluster links; upgrade every node."
                             .formatted(broker));
         }
         var topicPermission =

@@ -88,8 +88,7 @@ public final class CoordinatorTopic {
                                 TopicConfig.COMPRESSION_TYPE_CONFIG,
                                 "producer",
                                 TopicConfig.SEGMENT_BYTES_CONFIG,
-                                Integer.toString(segmentBytes)),
-                        image);
+                                Integer.toString(segmentBytes)));
         return policies.createTopic(
                         create, create.configs(), image, () -> metadata.submitAndPropagate(create))
                 .thenApply(outcome ->

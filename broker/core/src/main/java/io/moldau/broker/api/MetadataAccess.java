@@ -7,6 +7,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
+import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
 import java.util.concurrent.CompletableFuture;
@@ -38,8 +39,10 @@ public final class MetadataAccess {
 
     /// Like [#submit(MetadataCommand)], for the work of a role.
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return FeatureLevelGate.submit(store, role, command)
-                .exceptionally(MetadataAccess::unknownOutcome);
+        var unsupported = FeatureDecisions.checkSupported(command, store.image());
+        return unsupported != null
+                ? CompletableFuture.completedFuture(unsupported)
+                : store.submit(role, command).exceptionally(MetadataAccess::unknownOutcome);
     }
 
     public DryRun dryRun() {

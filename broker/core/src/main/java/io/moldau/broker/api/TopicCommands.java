@@ -1,7 +1,5 @@
 package io.moldau.broker.api;
 
-import io.moldau.broker.config.ReplicationDefaults;
-import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import java.util.List;
 import java.util.Map;
@@ -22,16 +20,14 @@ public final class TopicCommands {
             int partitions,
             short replicationFactor,
             List<List<Integer>> assignment,
-            Map<String, String> configs,
-            ClusterImage image) {
-        int replicas = assignment.isEmpty() ? replicationFactor : assignment.getFirst().size();
+            Map<String, String> configs) {
         return new CreateTopic(
                 name,
                 Uuid.randomUuid(),
                 partitions,
                 replicationFactor,
                 assignment,
-                ReplicationDefaults.topicOverrides(replicas, configs, image),
+                configs,
                 ThreadLocalRandom.current().nextLong(),
                 !assignment.isEmpty());
     }

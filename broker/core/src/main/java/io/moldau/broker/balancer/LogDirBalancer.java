@@ -7,7 +7,6 @@ import io.moldau.broker.storage.LogDirMoveProgress;
 import io.moldau.broker.storage.LogDirMover;
 import io.moldau.env.DaemonThreads;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
@@ -105,8 +104,7 @@ public final class LogDirBalancer implements AutoCloseable {
     }
 
     private boolean isActive(ClusterImage image, BalancerSettings settings) {
-        return image.supports(FeatureLevel.BALANCER)
-                && settings.isEnabled(image)
+        return  settings.isEnabled(image)
                 && !image.balancer().paused()
                 && !image.balancer().isDraining(replicaManager.nodeId());
     }

@@ -85,12 +85,12 @@ public final class ConfigService implements ImageListener {
         }
     }
 
-    /// Compares only the ids of the nodes and of those being drained. A change of a node's reported
-    /// static config arrives as a config change.
+    /// Compares only the ids of the nodes and of those being drained, and whether the cluster is
+    /// new. A change of a node's reported static config arrives as a config change.
     @SuppressWarnings("ReferenceEquality") // Images share the parts that no command changed.
     private static boolean nodesDiffer(ClusterImage before, ClusterImage after) {
         return (before.nodes() != after.nodes()
-                        && !before.nodes().keySet().equals(after.nodes().keySet()))
+                        && (!before.nodes().keySet().equals(after.nodes().keySet()) || before.isNew() != after.isNew()))
                 || (before.balancer() != after.balancer()
                         && !before.balancer().drains().equals(after.balancer().drains()));
     }

@@ -185,26 +185,12 @@ public final class ReplicationDefaults {
                 : backup.configs(resource);
     }
 
-    /// Returns the overrides of a new topic. The derived value of two replicas is stored while a
-    /// node may not derive it.
-    public static Map<String, String> topicOverrides(
-            int replicas, Map<String, String> requested, ClusterImage image) {
-        if (image.supports(FeatureLevel.DERIVED_MIN_ISR)
-                || replicas != 2
-                || requested.containsKey(MIN_ISR)
-                || !PartitionRules.hasDefaultMinIsr(image)) {
-            return requested;
-        }
-        var overrides = new HashMap<>(requested);
-        overrides.put(MIN_ISR, "1");
-        return Map.copyOf(overrides);
-    }
 
     /// Returns `overrides` with the `min.insync.replicas` that a topic with them would have, which
     /// can differ from the value in the broker's config.
     public static Map<String, String> withMinIsr(
             int replicas, Map<String, String> overrides, ClusterImage image) {
-        var effective = new HashMap<>(topicOverrides(replicas, overrides, image));
+        var effective = new HashMap<>(overrides);
         effective.putIfAbsent(MIN_ISR, Integer.toString(minIsr(replicas, image)));
         return effective;
     }

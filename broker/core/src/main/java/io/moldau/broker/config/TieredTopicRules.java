@@ -1,7 +1,6 @@
 package io.moldau.broker.config;
 
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,12 +46,8 @@ public record TieredTopicRules(BrokerConfig broker, ClusterImage image) {
     }
 
     private Optional<String> missingStore() {
-        var missing = new TreeSet<Integer>();
-        // Earlier versions report nothing. The quorum's rejection then says to finalize.
-        if (image.supports(FeatureLevel.TIERED_STORAGE)) {
-            missing.addAll(CommonSettings.brokersWithoutStore(image));
-            missing.remove(broker.nodeId());
-        }
+        var missing = new TreeSet<>(CommonSettings.brokersWithoutStore(image));
+        missing.remove(broker.nodeId());
         if (broker.role() != NodeRole.CONTROLLER
                 && !CommonSettings.hasStore(broker.staticConfig())) {
             missing.add(broker.nodeId());

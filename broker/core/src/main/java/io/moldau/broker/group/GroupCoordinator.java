@@ -26,7 +26,6 @@ import io.moldau.broker.group.streams.StreamsGroupType;
 import io.moldau.broker.shard.Shards;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -209,14 +208,7 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 });
     }
 
-    /// Returns true if the cluster's feature level supports consumer groups (KIP-848).
-    public boolean supportsConsumerGroups() {
-        return store.image().supports(FeatureLevel.CONSUMER_GROUPS);
-    }
 
-    public boolean isAboutToSupportConsumerGroups() {
-        return store.image().isAboutToReach(FeatureLevel.CONSUMER_GROUPS);
-    }
 
     /// Processes a ConsumerGroupHeartbeat. If the member's regular expression must be resolved, the
     /// group serves other requests until the authorizer has decided.

@@ -4,7 +4,6 @@ import io.moldau.broker.coordinator.CoordinatorOwnership;
 import io.moldau.broker.group.history.MovedPartitions;
 import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RecordRebalance;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.RebalanceLog;
@@ -45,7 +44,7 @@ public final class StoredRebalances {
     private void save(String groupId, RebalanceEvent event) {
         int epoch = coordinator.epochOf(groupId);
         if (epoch != CoordinatorOwnership.NOT_OWNED
-                && store.image().supports(FeatureLevel.REBALANCE_LOG)) {
+) {
             var _ = store.submit(new RecordRebalance(groupId, epoch, encode(event)));
         }
     }

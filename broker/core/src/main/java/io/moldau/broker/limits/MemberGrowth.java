@@ -2,7 +2,6 @@ package io.moldau.broker.limits;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.HeapSize;
 import io.moldau.metadata.TopicNames;
 import java.util.List;
@@ -92,10 +91,10 @@ final class MemberGrowth {
                                 - (member == null ? 0 : HeapSize.of(member.topicRegex()));
         if (topics != null) {
             added +=
-                    ownBytes(TopicNames.sorted(topics), memberId, group, image)
+                    ownBytes(TopicNames.sorted(topics), memberId, group)
                             - (member == null
                                     ? 0
-                                    : ownBytes(member.topics(), memberId, group, image));
+                                    : ownBytes(member.topics(), memberId, group));
         }
         return Math.max(0, added);
     }
@@ -104,11 +103,9 @@ final class MemberGrowth {
     private static long ownBytes(
             List<String> topics,
             String memberId,
-            @Nullable ConsumerGroupImage group,
-            ClusterImage image) {
-        boolean isShared =
+            @Nullable ConsumerGroupImage group) {
+ boolean isShared =
                 group != null
-                        && image.supports(FeatureLevel.SHARED_SUBSCRIPTIONS)
                         && ConsumerGroupImage.isShareable(topics)
                         && group.members().values().stream()
                                 .anyMatch(other ->

@@ -6,7 +6,6 @@ import io.moldau.broker.shard.Shard;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CoordinatorPartition;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
@@ -120,14 +119,7 @@ public final class TransactionCoordinator implements ImageListener {
         }
     }
 
-    /// Returns true if the cluster's feature level supports transactions.
-    public boolean isSupported() {
-        return metadata.image().supports(FeatureLevel.TRANSACTIONS);
-    }
 
-    public boolean isAboutToBeSupported() {
-        return metadata.image().isAboutToReach(FeatureLevel.TRANSACTIONS);
-    }
 
     public boolean isValidTimeout(int timeoutMs) {
         return timeoutMs > 0 && timeoutMs <= limits.get().timeoutMsMax();
@@ -199,7 +191,7 @@ public final class TransactionCoordinator implements ImageListener {
         return asCoordinator(
                         transactionalId,
                         role ->
-                                submit(
+                                metadata.submit(
                                         role,
                                         new InitProducerId(
                                                 transactionalId,
@@ -216,17 +208,6 @@ public final class TransactionCoordinator implements ImageListener {
                                                         : concurrentTransactions()));
     }
 
-    /// Rejects the command until all nodes support transactions, because an older node would halt
-    /// on it.
-    private CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return isSupported()
-                ? metadata.submit(role, command)
-                : CompletableFuture.completedFuture(
-                        new Outcome.Rejected(
-                                Errors.UNSUPPORTED_VERSION,
-                                "Transactions are not supported until the cluster's upgrade is"
-                                        + " finalized."));
-    }
 
     private static Outcome concurrentTransactions() {
         return new Outcome.Rejected(
@@ -248,7 +229,7 @@ public final class TransactionCoordinator implements ImageListener {
                 transactionalId,
                 producer,
                 request,
-                () -> submit(role, command),
+                () -> metadata.submit(role, command),
                 () -> CompletableFuture.completedFuture(MAY_BE_LATE));
     }
 
@@ -316,7 +297,7 @@ public final class TransactionCoordinator implements ImageListener {
             List<String> groups) {
         return whenMayBegin(transactionalId, producer)
                 .thenCompose(_ ->
-                        submit(
+                        metadata.submit(
                                 role,
                                 new AddPartitionsToTxn(
                                         transactionalId,
@@ -389,14 +370,14 @@ public final class TransactionCoordinator implements ImageListener {
                             new EndTransaction(
                                     transactionalId, producer, isCommit, bumpEpoch, clock.wallMs());
                     return bumpEpoch
-                            ? submit(role, end)
+                            ? metadata.submit(role, end)
                             : submitUnlessLate(role, transactionalId, producer, request, end);
                 });
     }
 
     /// Aborts a transaction and fences its producer, without a request of that producer.
     public CompletableFuture<Outcome> abort(Role role, TransactionImage transaction) {
-        return submit(
+        return metadata.submit(
                 role,
                 new EndTransaction(
                         transaction.transactionalId(),

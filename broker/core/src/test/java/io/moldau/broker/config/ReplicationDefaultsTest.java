@@ -153,19 +153,6 @@ class ReplicationDefaultsTest {
         assertThat(ReplicationDefaults.minIsr(replicas, image)).isEqualTo(2);
     }
 
-    @Test
-    void theMinIsrOfTwoReplicasIsStoredOnlyWhileANodeMayNotDeriveIt() {
-        start(1, 3);
-        var chosen = Map.of(MIN_ISR, "2");
-
-        assertThat(ReplicationDefaults.topicOverrides(2, Map.of(), image))
-                .isEqualTo(Map.of(MIN_ISR, "1"));
-        assertThat(ReplicationDefaults.topicOverrides(2, chosen, image)).isEqualTo(chosen);
-        assertThat(ReplicationDefaults.topicOverrides(1, Map.of(), image)).isEmpty();
-        assertThat(ReplicationDefaults.topicOverrides(3, Map.of(), image)).isEmpty();
-        raise(FeatureLevel.NEWEST);
-        assertThat(ReplicationDefaults.topicOverrides(2, Map.of(), image)).isEmpty();
-    }
 
     /// The entries are those that 0.5.0 stores. Only a chosen value may remain.
     @ParameterizedTest

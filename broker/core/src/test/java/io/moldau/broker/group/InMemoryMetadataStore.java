@@ -18,7 +18,6 @@ import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.machine.MetadataState;
-import io.moldau.metadata.machine.RoleSubmitter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -189,8 +188,7 @@ public final class InMemoryMetadataStore implements MetadataStore {
 
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return new RoleSubmitter(this::image, () -> term, _ -> barrier(), this::append)
-                .submit(role, command);
+        return append(SubmittedCommand.at(image(), role, command));
     }
 
     private synchronized CompletableFuture<Outcome> append(SubmittedCommand command) {

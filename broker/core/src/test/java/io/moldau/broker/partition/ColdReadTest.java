@@ -97,7 +97,7 @@ class ColdReadTest {
         diskHasRead.complete(null);
         cluster.apply(
                 new RaiseFeatureLevel(
-                        cluster.image().clusterId(), FeatureLevel.TRANSACTIONS.number()));
+                        cluster.image().clusterId(), FeatureLevel.MINIMUM));
         cluster.apply(new InitProducerId("open", 60_000, null, 0));
         var producer = cluster.image().transactions().get("open").producer();
         var partition = new PartitionId(cluster.node(1).partition().topicId(), 0);

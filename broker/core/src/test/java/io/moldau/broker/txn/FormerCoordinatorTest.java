@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
 import io.moldau.broker.api.txn.DescribeTransactionsHandler;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AddPartitionsToTxn;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
@@ -34,7 +33,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FormerCoordinatorTest {
     private static final String ID = "orders";
     private static final int OTHER = 2;
-    private static final int EARLIER_LEVEL = FeatureLevel.ROLE_EPOCHS.number() - 1;
 
     @TempDir Path directory;
 
@@ -58,17 +56,7 @@ class FormerCoordinatorTest {
     @ParameterizedTest
     @EnumSource
     void aLateRequestDoesNotChangeTheNextTransaction(Request request) {
-        assertLateRequestIsRejected(request, FeatureLevel.NEWEST);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void beforeTheUpgradeIsFinalizedTheNodeCatchesUpAndRejectsIt(Request request) {
-        assertLateRequestIsRejected(request, EARLIER_LEVEL);
-    }
-
-    private void assertLateRequestIsRejected(Request request, int level) {
-        try (var fixture = new TransactionFixture(directory, level)) {
+        try (var fixture = new TransactionFixture(directory)) {
             var producer = beginTransaction(fixture, List.of(NODE, OTHER));
             fixture.store.hold();
             var late = request.send.apply(fixture.transactions, producer);

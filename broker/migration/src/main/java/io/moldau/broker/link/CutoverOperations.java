@@ -64,9 +64,7 @@ record CutoverOperations(LinkContext link) {
                             topics.size(),
                             link.clock().wallMs(),
                             "--force does not contact the source");
-            if (link.storesComparisons()) {
-                link.submit(LinkChange.newBuilder().setSaveComparison(comparison)).join();
-            }
+            link.submit(LinkChange.newBuilder().setSaveComparison(comparison)).join();
             return responseFor(topics)
                     .setComparison(comparison)
                     .addAllNotices(current.getReport().getNoticesList())
@@ -151,11 +149,6 @@ record CutoverOperations(LinkContext link) {
             response.addNotices(
                     "The ACLs that deny writes in the source are removed, because they deny the link's too.");
         }
-        if (!link.storesComparisons()) {
-            response.addNotices(
-                    "At this feature level, a partition stops at records that were deleted before they were written back: %s."
-                            .formatted(LinkContext.FINALIZE));
-        }
         var limited = namesOf(topics).stream().filter(this::rejectsOldRecords).toList();
         if (!limited.isEmpty()) {
             response.addNotices(
@@ -185,11 +178,6 @@ record CutoverOperations(LinkContext link) {
             throw new LinkException(
                     "These topics have failed: %s. See 'moldau link status %s', or exclude them with --topics."
                             .formatted(summary(namesOf(failed)), link.name()));
-        }
-        if (cutover.getAcceptedNamesCount() > 0 && !link.storesComparisons()) {
-            throw new LinkException(
-                    "--accept requires a higher feature level: %s."
-                            .formatted(LinkContext.FINALIZE));
         }
         var current = link.requireLink();
         // The quorum rejects the cutover of a paused link, and a second one, with a better reason.

@@ -134,14 +134,12 @@ final class VerifyOperations {
         }
     }
 
-    /// Keeps a report for the console, if the feature level allows it.
+    /// Keeps a report for the console.
     LinkResponse.Builder save(Comparison comparison) throws LinkException {
         if (comparison.getSerializedSize() > REPORT_BYTES_MAX) {
             throw new LinkException("The report of a comparison must be smaller than 1 MiB.");
         }
-        if (link.storesComparisons()) {
-            link.apply(LinkChange.newBuilder().setSaveComparison(comparison));
-        }
+        link.apply(LinkChange.newBuilder().setSaveComparison(comparison));
         return LinkResponse.newBuilder();
     }
 }

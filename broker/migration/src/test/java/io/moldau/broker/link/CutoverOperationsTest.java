@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LinkFixture;
 import io.moldau.broker.link.report.Comparisons;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Cutover;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.PromoteRequest;
 import io.moldau.proto.link.ReverseRequest;
-import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,16 +111,6 @@ class CutoverOperationsTest {
         assertThat(Comparisons.failures(cluster.link.link().getComparison())).isNotEmpty();
     }
 
-    @Test
-    void acceptsNoFindingsByNameBeforeTheirFeatureLevel() throws IOException {
-        try (var older = new LinkFixture(FeatureLevel.CLUSTER_LINKS)) {
-            older.copy("orders");
-            var request = PromoteRequest.newBuilder().addAcceptedNames("users:missing").build();
-
-            assertThatThrownBy(() -> new CutoverOperations(older.link).promote(request))
-                    .hasMessageStartingWith("--accept requires a higher feature level");
-        }
-    }
 
     @Test
     void reversesOnlyPromotedTopics() throws LinkException {

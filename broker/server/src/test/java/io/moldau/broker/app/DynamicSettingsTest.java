@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.log.LogConfig;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +112,6 @@ class DynamicSettingsTest {
                         DataFixture.settings(
                                 TieredClients.settings(directory.resolve("store")),
                                 directory.resolve("data")));
-        until(() -> node.image().supports(FeatureLevel.DYNAMIC_LIMITS));
         clients = TieredClients.of(node);
         perBroker = new BrokerSettingsClient(clients.admin(), Integer.toString(node.nodeId()));
         clusterWide = new BrokerSettingsClient(clients.admin(), "");

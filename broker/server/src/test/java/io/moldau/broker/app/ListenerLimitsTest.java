@@ -4,7 +4,6 @@ import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -115,7 +114,6 @@ class ListenerLimitsTest {
 
     /// Returns a client that has the connections that it needs.
     private static Admin connectedAdmin(BrokerNode node) throws Exception {
-        until(() -> node.image().supports(FeatureLevel.DYNAMIC_LIMITS));
         var admin = TieredClients.of(node).admin();
         new BrokerSettingsClient(admin, "1").describe("max.connections");
         return admin;

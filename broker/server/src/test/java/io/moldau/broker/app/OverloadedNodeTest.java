@@ -4,12 +4,10 @@ import static io.moldau.broker.app.DataFixture.createTopic;
 import static io.moldau.broker.app.DataFixture.produce;
 import static io.moldau.broker.app.TestNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.partition.ReplicaManagerFixture;
 import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.log.AppendResult;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -45,7 +43,6 @@ class OverloadedNodeTest {
                                 root, settings, id -> List.of(root.resolve("logs" + id)));
                 var http = HttpClient.newHttpClient()) {
             var node = nodes.node(1);
-            await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));
             createTopic(node, new NewTopic(TOPIC, Map.of(0, List.of(1, 2, 3))));
             produce(node, TOPIC, 0, "before");
             var before = node.image().partition(TOPIC, 0);

@@ -229,7 +229,7 @@ class RestoredProducersTest {
         other.putAll(store);
         nodes.start(2, other);
         nodes.start(1, settings);
-        until(() -> nodes.areReady(1) && nodes.node(2).image().supports(FeatureLevel.BACKUPS));
+        until(() -> nodes.areReady(1) );
         try (var local = TieredClients.of(nodes.node(1));
                 var source = TieredClients.of(nodes.node(2))) {
             for (var clients : List.of(local, source)) {
@@ -284,7 +284,6 @@ class RestoredProducersTest {
         try (var local = TieredClients.of(nodes.node(1));
                 var source = TieredClients.of(nodes.node(2));
                 var early = local.producer(Map.of())) {
-            until(() -> nodes.node(1).image().supports(FeatureLevel.FOREIGN_EPOCHS));
             create(local, "other");
             send(early, "other", 0);
             create(source, "orders");

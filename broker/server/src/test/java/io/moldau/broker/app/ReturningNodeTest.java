@@ -15,7 +15,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.testing.LiveFiles;
 import io.moldau.testing.Tier;
@@ -116,8 +115,6 @@ class ReturningNodeTest {
     @Test
     @Tag(Tier.FULL)
     void deletesATopicWhoseDeletionItLearnsFromASnapshot() throws Exception {
-        await().atMost(TIMEOUT)
-                .until(() -> nodes.node(1).image().supports(FeatureLevel.DELETED_TOPICS));
         fill("deleted", 1, 3);
         nodes.stop(3);
         delete(nodes.node(1), "deleted");
@@ -232,7 +229,7 @@ class ReturningNodeTest {
         await().atMost(TIMEOUT)
                 .until(() ->
                         isUnfencedAsItself(3)
-                                && nodes.node(1).image().supports(FeatureLevel.REPLICA_REPAIRS));
+);
         createTopic(
                 nodes.node(1),
                 new NewTopic("orders", Map.of(0, List.of(3, 2), 1, List.of(3, 2)))
@@ -302,8 +299,6 @@ class ReturningNodeTest {
     }
 
     private void restartLastLeaderWithAnEmptyDisk() throws Exception {
-        await().atMost(TIMEOUT)
-                .until(() -> nodes.node(1).image().supports(FeatureLevel.REPLICA_REPAIRS));
         fill("orders", 3, 2);
         var checkpoint = logs(2).resolve("replication-offset-checkpoint");
         await().atMost(TIMEOUT)

@@ -14,7 +14,6 @@ import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.partition.PartitionStats;
 import io.moldau.broker.storage.BlockedFileOperation;
 import io.moldau.env.Disk;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.testing.TestClients;
@@ -177,7 +176,6 @@ class StalledDiskTest {
         try (var nodes = TestNodes.threeWithLogDirs(root, settings, id -> logDirs(id, 1))) {
             nodes.allowOverdueRequests();
             var node = nodes.node(1);
-            await().atMost(TIMEOUT).until(() -> node.image().supports(FeatureLevel.IMPAIRMENTS));
             createTopic(node, new NewTopic(TOPIC, Map.of(0, List.of(1))));
             produce(node, TOPIC, 0, "before");
             var directory = node.storage().directories().getFirst();
@@ -253,8 +251,6 @@ class StalledDiskTest {
                         TestNodes.threeWithLogDirs(root, settings, id -> logDirs(id, directories));
                 var producer = patientProducer(nodes.node(2))) {
             nodes.allowOverdueRequests();
-            await().atMost(TIMEOUT)
-                    .until(() -> nodes.node(2).image().supports(FeatureLevel.IMPAIRMENTS));
             var replicas = List.of(1, 2, 3);
             createTopic(nodes.node(2), new NewTopic(TOPIC, Map.of(0, replicas, 1, replicas)));
             producer.send(new ProducerRecord<>(TOPIC, 0, null, "before")).get();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.cli.CommandResult;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -397,8 +396,7 @@ class StoreOwnershipTest {
                     });
             try (var other = TieredClients.of(nodes.node(1))) {
                 until(() ->
-                        nodes.node(1).image().supports(FeatureLevel.STORE_CLAIMS)
-                                && other.admin().describeCluster().nodes().get().size() == 2);
+ other.admin().describeCluster().nodes().get().size() == 2);
                 other.create("orders", List.of(1, 2));
                 other.produce("orders", 0, 15);
                 other.awaitLocalStart("orders", 10);

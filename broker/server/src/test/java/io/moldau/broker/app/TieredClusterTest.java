@@ -4,7 +4,6 @@ import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
@@ -41,10 +40,6 @@ class TieredClusterTest {
                         TieredClients.settings(directory.resolve("store")),
                         id -> List.of(directory.resolve("data" + id)));
         clients = TieredClients.of(nodes.node(1), nodes.node(2), nodes.node(3));
-        until(() ->
-                IntStream.rangeClosed(1, 3)
-                        .allMatch(id ->
-                                nodes.node(id).image().supports(FeatureLevel.TIERED_STORAGE)));
     }
 
     @AfterAll

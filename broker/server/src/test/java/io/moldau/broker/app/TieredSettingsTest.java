@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.config.CommonSettings;
 import io.moldau.cli.CommandResult;
-import io.moldau.metadata.FeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -145,8 +144,7 @@ class TieredSettingsTest {
                     });
             var first = cluster.node(1);
             until(() ->
-                    first.image().supports(FeatureLevel.TIERED_STORAGE)
-                            && !CommonSettings.brokersWithoutStore(first.image()).isEmpty());
+ !CommonSettings.brokersWithoutStore(first.image()).isEmpty());
 
             try (var other = TieredClients.of(first)) {
                 assertThatThrownBy(() -> other.create("a", List.of(1)))

@@ -3,7 +3,6 @@ package io.moldau.broker.tiering;
 import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.TieredLog;
@@ -36,7 +35,6 @@ final class FirstCommit {
 
         if (!isPlanned
                 && log.getNextNumber() == 0
-                && image.supports(FeatureLevel.TIERED_REPAIRS)
                 && (wasCompacted
                         || image.tieredLogs()
                                 .hasDroppedObjects(log.getTopicId(), image.clusterId()))) {

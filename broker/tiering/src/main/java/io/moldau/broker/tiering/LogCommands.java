@@ -2,7 +2,6 @@ package io.moldau.broker.tiering;
 
 import io.moldau.broker.tiering.format.SegmentHistory;
 import io.moldau.broker.tiering.format.SegmentReader;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeTiering;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -48,11 +47,6 @@ public record LogCommands(MetadataStore metadata, SegmentReader reader) {
             return dropUpTo(offset);
         }
         var oldest = reader.segmentAt(log, offset);
-        if (SegmentHistory.isGap(oldest)
-                && !metadata.image().supports(FeatureLevel.TIERED_REPAIRS)) {
-            // Earlier versions would not find its objects after they are restored. This throws.
-            var _ = reader.index(log, oldest);
-        }
         int epoch = SegmentHistory.epochAt(reader.epochs(log), offset);
         return LogChange.newBuilder()
                 .setMoveStart(

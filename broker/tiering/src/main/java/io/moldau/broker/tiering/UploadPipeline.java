@@ -5,7 +5,6 @@ import io.moldau.broker.tiering.format.PreparedSegment;
 import io.moldau.env.FailureCauses;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.UploadSource;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.LogChange;
@@ -103,21 +102,14 @@ final class UploadPipeline {
         tailIndex = null;
         lastCommit = CompletableFuture.completedFuture(null);
         failure = null;
-        inFlightMax = isRetry ? 1 : parallelUploads();
+        inFlightMax = isRetry ? 1 : PARALLEL_UPLOADS;
         var started = new CompletableFuture<Void>();
         attempt = started;
         advance();
         return started;
     }
 
-    /// Earlier versions would adopt an object whose predecessor does not exist.
-    private int parallelUploads() {
-        return supportsRepairs() ? PARALLEL_UPLOADS : 1;
-    }
 
-    private boolean supportsRepairs() {
-        return context.commands().metadata().image().supports(FeatureLevel.TIERED_REPAIRS);
-    }
 
     /// Starts the next upload of the running attempt if it is due, or ends the attempt.
     void advance() {
@@ -264,7 +256,7 @@ final class UploadPipeline {
     /// Completes with false if the segment waits for the rest of the first commit.
     private CompletableFuture<Boolean> commit(PreparedSegment segment, UploadSources.Next next) {
         CommitSegment.Builder command = segment.commit().toBuilder();
-        if (next.skipped() != null && supportsRepairs()) {
+        if (next.skipped() != null ) {
             command.setSkipped(next.skipped());
         }
         // Compaction can leave offsets without records at the end of a local segment.
@@ -288,7 +280,7 @@ final class UploadPipeline {
         if (isCommitted) {
             firstCommit.onCommitted();
         }
-        inFlightMax = inFlightMax == 0 ? 0 : parallelUploads();
+        inFlightMax = inFlightMax == 0 ? 0 : PARALLEL_UPLOADS;
         context.stats()
                 .of(partition.name().topic())
                 .uploadedBytes()

@@ -7,7 +7,6 @@ import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.cluster.SimTransactionApis.FetchedOffsets;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimRandom;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
@@ -39,11 +38,6 @@ public final class CompetingCommitter {
         stopped = true;
     }
 
-    /// Returns whether clients may write the group's offsets. The order of competing writes is
-    /// defined only from feature level 5.
-    boolean isActive() {
-        return cluster.latestImage().supports(FeatureLevel.ORDERED_TRANSACTIONS);
-    }
 
     /// Returns an offset that no other write uses.
     long nextOffset() {
@@ -54,13 +48,11 @@ public final class CompetingCommitter {
         if (stopped) {
             return;
         }
-        if (isActive()) {
-            if (random.chance(0.5)) {
-                cluster.metadata().submit(command());
-            } else {
-                fetch();
-            }
-        }
+        if (random.chance(0.5)) {
+cluster.metadata().submit(command());
+} else {
+fetch();
+}
         cluster.schedule(random.between(20, 150), this::step);
     }
 

@@ -3,30 +3,22 @@ package io.moldau.chaos.sim.client;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
+import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.metadata.SimMetadataQuorum.Submission;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CoordinatorPartition;
-import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.MetadataCommand.ConfirmTxnMarkers;
 import io.moldau.metadata.MetadataCommand.EndTransaction;
-import io.moldau.metadata.MetadataCommand.TxnMarker;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.Role;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that no request of a producer that keeps its epoch takes effect in a later transaction
 /// than its own (KAFKA-17754).
-///
-/// Below [FeatureLevel#ROLE_EPOCHS], the quorum cannot check the role. The transaction coordinator
-/// must then hold it in metadata that is at least as new as the request, and may lose it
-/// afterwards. Only what such a request has changed is exempt from the other checks.
 @NullMarked
 final class LateRequestChecker {
     private final String transactionalId;
@@ -34,10 +26,7 @@ final class LateRequestChecker {
     private final TransactionAtomicityChecker atomicityChecker;
     private final TransactionalOffsetChecker offsetChecker;
 
-    /// The last index of the metadata log when a node began to handle an EndTxn request.
-    private final Map<Arrival, Integer> indexAtArrival = new HashMap<>();
 
-    private final Map<ProducerEpoch, Integer> lastDecided = new HashMap<>();
 
     private int transaction = -1;
     private @Nullable ProducerEpoch producer;
@@ -45,8 +34,6 @@ final class LateRequestChecker {
     /// Whether the producer has requested a commit or an abort; null if it has requested neither.
     private @Nullable Boolean requestedCommit;
 
-    /// @param nodeMs the time on the node's clock, which the command carries too
-    private record Arrival(int nodeId, long nodeMs) {}
 
     LateRequestChecker(
             String transactionalId,
@@ -72,16 +59,7 @@ final class LateRequestChecker {
 
     /// Called when a node begins to handle an EndTxn request of the given transaction.
     void onEndArrived(int nodeId, int ofTransaction) {
-        indexAtArrival.putIfAbsent(
-                new Arrival(nodeId, cluster.node(nodeId).nowMs()),
-                cluster.metadata().latestIndex());
         var latest = cluster.latestImage();
-        cluster.context()
-                .mark(
-                        Mark.FORMER_COORDINATOR_GETS_END_BEFORE_UPGRADE,
-                        !latest.supports(FeatureLevel.ROLE_EPOCHS)
-                                && coordinatorIn(cluster.node(nodeId).image()).nodeId() == nodeId
-                                && coordinatorIn(latest).nodeId() != nodeId);
         cluster.context()
                 .mark(
                         Mark.DELAYED_END_REACHES_COORDINATOR,
@@ -103,10 +81,6 @@ final class LateRequestChecker {
                     commit.offsets().offsets().values().stream()
                             .distinct()
                             .forEach(offset -> onOffset(offset, submission, before));
-            case ConfirmTxnMarkers(var markers)
-                    when outcome instanceof Outcome.Accepted
-                            && !submission.image().supports(FeatureLevel.ROLE_EPOCHS) ->
-                    markers.forEach(marker -> onReportWithoutRole(marker, submission, before));
             default -> {}
         }
     }
@@ -124,9 +98,6 @@ final class LateRequestChecker {
             cluster.context().mark(Mark.FORMER_COORDINATOR_IS_FENCED, !isRequested && !holdsRole);
         } else if (isRequested) {
             atomicityChecker.onDecided(transaction, end.isCommit());
-            lastDecided.put(end.producer(), transaction);
-        } else if (!holdsRole && wasCheckedByNode(end, submission, handledAs)) {
-            atomicityChecker.exempt(transaction);
         } else {
             String action = end.isCommit() ? "committed" : "aborted";
             require(
@@ -138,47 +109,11 @@ final class LateRequestChecker {
                     transactionalId,
                     handledAs,
                     current);
-            require(
-                    !submission.image().supports(FeatureLevel.ROLE_EPOCHS),
-                    "node %s %s transaction %s of %s with the delayed EndTxn request of an earlier one",
-                    submission.nodeId(),
-                    action,
-                    transaction,
-                    transactionalId);
-            atomicityChecker.exempt(transaction);
+            throw new InvariantViolation("node %s %s transaction %s of %s with the delayed EndTxn request of an earlier one".formatted(submission.nodeId(), action, transaction, transactionalId));
         }
     }
 
-    /// Returns true if the command has no role epoch, and its node has checked the role after it
-    /// had caught up. A command whose time is not that of an arrival has waited for a read barrier.
-    private boolean wasCheckedByNode(
-            EndTransaction end, Submission submission, Role.TransactionCoordinator handledAs) {
-        var image = submission.image();
-        return !image.supports(FeatureLevel.ROLE_EPOCHS)
-                && handledAs.nodeId() == submission.nodeId()
-                && image.appliedIndex()
-                        >= indexAtArrival.getOrDefault(
-                                new Arrival(submission.nodeId(), end.nowMs()), 0);
-    }
 
-    /// A leader that loses its role after it has checked it can report the marker of an earlier
-    /// transaction, so that the last one gets none.
-    private void onReportWithoutRole(TxnMarker marker, Submission submission, ClusterImage before) {
-        var decided = before.transactions().decided(marker.producer());
-        var last = lastDecided.get(marker.producer());
-        var id = marker.partition();
-        if (last != null && decided != null && decided.pendingMarkers().contains(id)) {
-            var reportedAs = submission.image().partition(id);
-            var current = before.partition(id);
-            if (reportedAs != null
-                    && current != null
-                    && reportedAs.leader() == submission.nodeId()
-                    && reportedAs.leaderEpoch() < current.leaderEpoch()
-                    && !atomicityChecker.wasDecidedAt(last, submission.image().appliedIndex())) {
-                atomicityChecker.exempt(last);
-            }
-        }
-    }
 
     private void onOffset(long offset, Submission submission, ClusterImage before) {
         if (offsetChecker.transactionOf(offset) == transaction
@@ -196,14 +131,6 @@ final class LateRequestChecker {
                 offset,
                 transaction,
                 transactionalId);
-        require(
-                atomicityChecker.isExempt(transaction)
-                        || atomicityChecker.isExempt(offsetChecker.transactionOf(offset)),
-                "node %s added the delayed offset %s of an earlier transaction to transaction %s of %s",
-                submission.nodeId(),
-                offset,
-                transaction,
-                transactionalId);
-        offsetChecker.exempt(offset);
+        throw new InvariantViolation("node %s added the delayed offset %s of an earlier transaction to transaction %s of %s".formatted(submission.nodeId(), offset, transaction, transactionalId));
     }
 }

@@ -14,7 +14,6 @@ import io.moldau.chaos.sim.disk.SimBatches;
 import io.moldau.chaos.sim.disk.SimRecords;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimRandom;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
@@ -193,7 +192,7 @@ public final class SimTransactionalProducer {
         }
         batchesLeft = 1 + random.below(BATCHES_MAX);
         commitsOffsets = offsetRandom.chance(keepsEpoch ? 0.7 : 0.4);
-        commitsSharedOffsets = competingCommitter.isActive() && offsetRandom.chance(0.4);
+        commitsSharedOffsets =  offsetRandom.chance(0.4);
         sender.scheduleStep(this::send);
     }
 
@@ -265,7 +264,7 @@ public final class SimTransactionalProducer {
     private void onOffsetsSent() {
         if (offsetRandom.chance(0.3)) {
             fetchOffsets(fetched -> {
-                if (hasCurrentEpoch() && !atomicityChecker.isExempt(transaction)) {
+                if (hasCurrentEpoch() ) {
                     offsetChecker.onOffsetsFetchedWhileOpen(fetched);
                 }
                 sender.scheduleStep(this::send);
@@ -382,27 +381,8 @@ public final class SimTransactionalProducer {
         return first;
     }
 
-    /// Abandons the transaction. At feature level 4, a last batch may reach a leader that runs the
-    /// previous release.
     private void abandon() {
         atomicityChecker.onAbandoned(transaction);
-        int partition = random.below(sequences.length);
-        int leader = cluster.partition(partition).leader();
-        if (!keepsEpoch
-                && cluster.scenario().startsAtLevel4()
-                && leader > 0
-                && sequences[partition] == 0) {
-            var current = producer;
-            long first = nextBatch(partition);
-            sender.transmit(
-                    leader,
-                    node ->
-                            node.appendAsLevel4(
-                                    current,
-                                    idOf(partition),
-                                    SimBatches.inTransaction(
-                                            first, current.producerId(), current.epoch(), 0)));
-        }
         awaitAbort();
     }
 
@@ -460,7 +440,6 @@ public final class SimTransactionalProducer {
 
     private boolean mayAbortWithoutResponse() {
         return keepsEpoch
-                && cluster.latestImage().supports(FeatureLevel.COUNTED_ABORTS)
                 && batchRandom.chance(0.6);
     }
 
@@ -543,9 +522,7 @@ public final class SimTransactionalProducer {
         sender.onResponse();
         if (error == Errors.NONE) {
             hasAcknowledgedBatch = true;
-            if (!atomicityChecker.isExempt(transaction)) {
-                timeoutChecker.onAcknowledged(producer, partition);
-            }
+            timeoutChecker.onAcknowledged(producer, partition);
             sender.scheduleStep(next);
         } else if (FATAL.contains(error)) {
             onFailed(error);
@@ -583,7 +560,7 @@ public final class SimTransactionalProducer {
                             require(
                                     error != Errors.INVALID_TXN_STATE
                                             || !hasAcknowledgedBatch
-                                            || atomicityChecker.isExempt(ended),
+,
                                     "%s cannot end its transaction, although a batch was"
                                             + " acknowledged",
                                     transactionalId);

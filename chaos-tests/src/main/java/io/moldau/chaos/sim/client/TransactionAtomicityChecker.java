@@ -25,13 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// - At the end of the run, a transaction that was committed or has a visible record lacks none.
 ///
 /// A record may be missing only if it was deleted, alone or with its topic, or if an unclean
-/// election has removed it. A lost marker changes an outcome only in a run that starts at a feature
-/// level at which the quorum forgets outcomes.
+/// election has removed it.  A lost marker changes no outcome.
 ///
-/// The transactions of a producer that keeps its epoch differ only by the markers between them. Two
-/// things are therefore exempt: a transaction that a delayed request has ended (see
-/// [LateRequestChecker]), and a batch that the leader receives again after it has lost the first
-/// copy.
+/// The transactions of a producer that keeps its epoch differ only by the markers between them. A
+/// batch that the leader receives again after it has lost the first copy is therefore exempt.
 public final class TransactionAtomicityChecker {
 
     private enum State {
@@ -65,7 +62,6 @@ public final class TransactionAtomicityChecker {
     private final Set<Integer> inKeptEpoch = new HashSet<>();
     private final Map<BatchId, Origin> batches = new HashMap<>();
     private final Map<Integer, Decision> decisions = new HashMap<>();
-    private final Set<Integer> exempt = new HashSet<>();
 
     /// The batches that have reached the leader after their transaction had ended.
     private final Set<Origin> lateBatches = new HashSet<>();
@@ -114,34 +110,16 @@ public final class TransactionAtomicityChecker {
     }
 
     boolean isDecided(int transaction) {
-        return decisions.containsKey(transaction) || isExempt(transaction);
+        return decisions.containsKey(transaction) ;
     }
 
-    boolean wasDecidedAt(int transaction, long index) {
-        return decisions.get(transaction).index() <= index;
-    }
 
-    /// Called when a delayed request has ended the transaction, or has taken its marker.
-    void exempt(int transaction) {
-        exempt.add(transaction);
-    }
 
-    boolean isExempt(int transaction) {
-        return exempt.contains(transaction);
-    }
 
-    private boolean isExempt(Origin batch) {
-        return isExempt(batch.transaction())
-                || mayBeAppendedAgain(batch)
-                || (hasLostMarker(batch) && mayForgetOutcomes());
-    }
 
-    private boolean mayForgetOutcomes() {
-        return cluster.scenario().startsAtLevel4();
-    }
 
     /// A leader recognizes a late batch by the producer's state, which it loses with the records.
-    private boolean mayBeAppendedAgain(Origin batch) {
+    private boolean isExempt(Origin batch) {
         var model = cluster.replicationChecker();
         return lateBatches.contains(batch)
                 && (model.hadUncleanElection(batch.logIndex())
@@ -208,9 +186,6 @@ public final class TransactionAtomicityChecker {
                         .mayHaveLostCommitOf(batch.logIndex(), batch.producer());
     }
 
-    private boolean mayHaveForgottenCommitOf(Origin batch) {
-        return mayForgetOutcomes() && mayHaveLostCommitOf(batch);
-    }
 
     /// Called when a `read_committed` consumer has received a record, from any replica.
     public void onVisible(int logIndex, long record) {
@@ -228,7 +203,7 @@ public final class TransactionAtomicityChecker {
     /// current records.
     void onAborted(int partition, long record) {
         var origin = sent.get(new SentRecord(partition, record));
-        if (!isExempt(origin) && !mayHaveForgottenCommitOf(origin)) {
+        if (!isExempt(origin) ) {
             readAsAborted.add(origin.transaction());
         }
     }
@@ -247,7 +222,7 @@ public final class TransactionAtomicityChecker {
 
     boolean mayBeCommitted(int transaction) {
         var state = states.get(transaction);
-        return state == State.IN_DOUBT || state == State.COMMITTED || isExempt(transaction);
+        return state == State.IN_DOUBT || state == State.COMMITTED ;
     }
 
     /// Describes a transaction that is open or lacks markers, or returns null if there is none.
@@ -302,7 +277,7 @@ public final class TransactionAtomicityChecker {
                         record.value(),
                         record.logIndex());
                 cluster.context()
-                        .mark(reason, isPartlyVisible || reason == Mark.COMMIT_LOSES_MARKER);
+                        .mark(reason, isPartlyVisible);
             }
         });
     }
@@ -313,7 +288,7 @@ public final class TransactionAtomicityChecker {
         var model = cluster.replicationChecker();
         int partition = record.logIndex();
         if (replay.isAborted(record.value())) {
-            return mayHaveForgottenCommitOf(origin) ? Mark.COMMIT_LOSES_MARKER : null;
+            return null;
         }
         if (cluster.latestImage().topic(origin.topicId()) == null) {
             return Mark.COMMIT_SPANS_RECREATION;

@@ -16,9 +16,7 @@ import io.moldau.metadata.Outcome;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Checks the offsets that one producer commits in its transactions. They must become visible
@@ -36,8 +34,6 @@ final class TransactionalOffsetChecker {
 
     private final Map<Long, Integer> transactionByOffset = new HashMap<>();
 
-    /// The offsets that a delayed request has added to a later transaction.
-    private final Set<Long> exempt = new HashSet<>();
 
     private long lastOffset = NONE;
     private long committed = NONE;
@@ -84,10 +80,6 @@ final class TransactionalOffsetChecker {
         return transactionByOffset.get(offset);
     }
 
-    /// See [LateRequestChecker].
-    void exempt(long offset) {
-        exempt.add(offset);
-    }
 
     /// Returns the lowest offset that a fetch may return from now on.
     long committed() {
@@ -96,16 +88,13 @@ final class TransactionalOffsetChecker {
 
     void onCommitted(int transaction) {
         if (transactionByOffset.getOrDefault(lastOffset, -1) == transaction
-                && !atomicityChecker.isExempt(transaction)) {
+) {
             committed = lastOffset;
         }
     }
 
     /// @param minOffset the committed offset at the time the request was sent
     void onOffsetsFetched(FetchedOffsets fetched, long minOffset) {
-        if (fetched.offsets().stream().anyMatch(exempt::contains)) {
-            return;
-        }
         long offset = Collections.max(fetched.offsets());
         long expected = Math.max(offset, minOffset);
         var remaining =

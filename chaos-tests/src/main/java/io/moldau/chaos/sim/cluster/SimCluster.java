@@ -138,7 +138,7 @@ public final class SimCluster {
                             List.of(),
                             SimNode.addressOf(id),
                             scenario.rackOf(id),
-                            scenario.startsAtLevel4() ? 4 : featureLevel,
+                            featureLevel,
                             -1,
                             true);
             commands.add(register);
@@ -151,12 +151,7 @@ public final class SimCluster {
                         allNodes,
                         ReplicationDefaults.withMarks(allNodes, minIsr, ClusterImage.empty()),
                         false));
-        if (scenario.hasTiering()
-                || scenario.hasBackups()
-                || scenario.has(SimFault.POWER_CUT)
-                || scenario.syncsByDefault()) {
-            commands.add(new RaiseFeatureLevel(CLUSTER_ID, featureLevel));
-        }
+        commands.add(new RaiseFeatureLevel(CLUSTER_ID, featureLevel));
         // Reserves the IDs that non-transactional producers choose for themselves.
         commands.add(new AllocateProducerIds(1, 1));
         var assignment = randomAssignment(scenario, scenario.partitions(), random);

@@ -7,7 +7,6 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.SubmittedCommand;
-import io.moldau.metadata.machine.RoleSubmitter;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -23,8 +22,6 @@ public record SimMetadataStore(
         BiConsumer<SubmittedCommand, Consumer<Outcome>> submitter,
         Runnable drive)
         implements MetadataStore {
-    /// The controller does not use this class.
-    private static final long NO_TERM = -1;
 
     @Override
     public ClusterImage image() {
@@ -43,12 +40,7 @@ public record SimMetadataStore(
 
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return new RoleSubmitter(currentImage, () -> NO_TERM, _ -> barrier(), this::append)
-                .submit(role, command);
-    }
-
-    private CompletableFuture<Outcome> append(SubmittedCommand command) {
-        return outcomeOf(reply -> submitter.accept(command, reply));
+        return outcomeOf(reply -> submitter.accept(SubmittedCommand.at(image(), role, command), reply));
     }
 
     private CompletableFuture<Outcome> outcomeOf(Consumer<Consumer<Outcome>> request) {

@@ -21,7 +21,6 @@ import io.moldau.chaos.sim.world.Mark;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimContext;
 import io.moldau.env.Clock;
-import io.moldau.log.AppendMode;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CoordinatorPartition;
@@ -416,27 +415,6 @@ public final class SimTransactionApis {
         return shard.schedule(delayMs, onTimeout)::cancel;
     }
 
-    /// Appends the first batch of a transaction without a command if the partition is expected, as
-    /// the release of feature level 4 does. There is no response.
-    public void appendAsLevel4(ProducerEpoch producer, PartitionId id, ByteBuffer batch) {
-        var image = replicaManager.image();
-        if (image.featureLevel() == 4
-                && image.transactions().expects(producer, id)
-                && replicaManager.findLeader(id.topicId(), id.partition(), -1)
-                        instanceof PartitionLookup.Found(var partition)
-                && partition.replica().isLeader()) {
-            var _ =
-                    partition.<@Nullable AppendResult>query(
-                            log ->
-                                    log.transactions().openEpochOf(producer.producerId()) < 0
-                                            ? partition
-                                                    .replica()
-                                                    .append(batch, AppendMode.TRANSACTION)
-                                            : null,
-                            null);
-            drive.run();
-        }
-    }
 
     private CompletableFuture<Appended> append(AppendJob.Item item, AppendOptions options) {
         return new AppendJob(replicaManager.appendScheduler(), List.of(item), options)

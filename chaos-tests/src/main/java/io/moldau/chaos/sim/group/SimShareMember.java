@@ -8,7 +8,6 @@ import io.moldau.chaos.sim.cluster.SimNode;
 import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -71,9 +70,7 @@ final class SimShareMember implements CoordinatorConnector.Client {
         if (bootstrapNode.isAlive() && group.random().chance(0.3)) {
             metadata = bootstrapNode.image();
         }
-        // Below this level, the request handler rejects heartbeats.
-        boolean isServed = cluster.latestImage().supports(FeatureLevel.SHARE_GROUPS);
-        if (isServed && cluster.scheduler().nowMs() >= nextHeartbeatMs) {
+        if ( cluster.scheduler().nowMs() >= nextHeartbeatMs) {
             heartbeat();
         }
         sessions.values().removeIf(SimShareSession::isClosed);

@@ -3,7 +3,6 @@ package io.moldau.chaos.sim.group;
 import io.moldau.chaos.sim.world.Scenario;
 import io.moldau.chaos.sim.world.SimRandom;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.streams.TaskId;
 import io.moldau.metadata.streams.Topology;
@@ -85,7 +84,7 @@ final class SimStreamsApplication {
 
     /// Returns whether a node with this image accepts the group's heartbeats.
     static boolean isServed(ClusterImage image) {
-        return image.supports(FeatureLevel.STREAMS_GROUPS) && !image.configs(CONFIGS).isEmpty();
+        return  !image.configs(CONFIGS).isEmpty();
     }
 
     /// Returns the partitions of the data topic that active tasks read.

@@ -21,9 +21,6 @@ public enum Mark {
     /// A former coordinator submits the EndTxn request of an earlier transaction, and the quorum
     /// rejects it.
     FORMER_COORDINATOR_IS_FENCED,
-    /// Below feature level 15, an EndTxn request reaches a node that does not know yet that it is
-    /// no longer the coordinator.
-    FORMER_COORDINATOR_GETS_END_BEFORE_UPGRADE,
     /// A delayed EndTxn request reaches the current coordinator during a later transaction.
     DELAYED_END_REACHES_COORDINATOR,
     /// A node closes a connection that the producer has replaced.

@@ -211,10 +211,9 @@ public record Scenario(
         return faultIntervalsMs;
     }
 
-    /// Only the current feature level compares the logs.
     private static void addPowerCuts(long seed, Map<SimFault, Long> faultIntervalsMs) {
         var random = new SimRandom(seed, 10_800);
-        if (random.chance(POWER_CUTS_PROBABILITY) && !drawsLevel4(seed)) {
+        if (random.chance(POWER_CUTS_PROBABILITY) ) {
             faultIntervalsMs.put(SimFault.POWER_CUT, random.between(400, 1500));
         }
     }
@@ -280,19 +279,7 @@ public record Scenario(
         return IntStream.range(0, transactionalProducers()).anyMatch(this::keepsEpoch);
     }
 
-    /// Returns whether the nodes first register as the release of feature level 4. Each node
-    /// restarts with the current level, and the cluster upgrades once all nodes have restarted.
-    public boolean startsAtLevel4() {
-        return drawsLevel4(seed) && transactionalProducers() > 0;
-    }
 
-    /// The balancer, tiered storage and the detection of partial failures need a later level.
-    private static boolean drawsLevel4(long seed) {
-        return !hasBalancer(seed)
-                && !hasTiering(seed)
-                && !hasPartialFailures(seed)
-                && new SimRandom(seed, 31).chance(0.25);
-    }
 
     /// Returns whether backups are taken and restored; see [BackupScenario].
     public boolean hasBackups() {
@@ -300,8 +287,7 @@ public record Scenario(
     }
 
     private static boolean hasBackups(long seed) {
-        return !drawsLevel4(seed)
-                && new SimRandom(seed, 6055)
+        return  new SimRandom(seed, 6055)
                         .chance(
                                 hasTiering(seed)
                                         ? TIERED_BACKUPS_PROBABILITY
@@ -340,11 +326,8 @@ public record Scenario(
         return new SimRandom(seed, 21 + group).chance(0.3) && !has(SimFault.RECREATION);
     }
 
-    /// Returns whether a streams group (KIP-1071) runs in addition to the consumer groups. It needs
-    /// the current feature level from the start.
-    public boolean hasStreamsGroup() {
+    /// Returns whether a streams group (KIP-1071) runs in addition to the consumer groups.     public boolean hasStreamsGroup() {
         return groups > 0
-                && !startsAtLevel4()
                 && !hasTiering()
                 && new SimRandom(seed, 85).chance(0.5);
     }
@@ -402,7 +385,7 @@ public record Scenario(
 
     /// Returns whether a share group consumes the data topic.
     public boolean hasShareGroup() {
-        return groups > 0 && !startsAtLevel4() && drawsShareGroup(seed);
+        return groups > 0  && drawsShareGroup(seed);
     }
 
     private static boolean drawsShareGroup(long seed) {
@@ -461,10 +444,9 @@ public record Scenario(
         return allowsUncleanElections() || (has(SimFault.POWER_CUT) && !flushesBeforeAck);
     }
 
-    /// Returns whether the logs sync because that is the default, which needs the current feature
-    /// level from the start. Other logs that sync have `flush.messages=1`.
+    /// Returns whether the logs sync because that is the default. Other logs that sync have `flush.messages=1`.
     public boolean syncsByDefault() {
-        return flushesBeforeAck && !startsAtLevel4() && new SimRandom(seed, 12_601).chance(0.8);
+        return flushesBeforeAck  && new SimRandom(seed, 12_601).chance(0.8);
     }
 
     /// Returns whether `write.caching` is switched on and off between the power cuts.

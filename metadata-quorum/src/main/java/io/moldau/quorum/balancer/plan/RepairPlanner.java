@@ -1,7 +1,6 @@
 package io.moldau.quorum.balancer.plan;
 
 import io.moldau.metadata.BalancerImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MoveReason;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.balancer.BalancerStatus.Blocked;
@@ -140,15 +139,6 @@ final class RepairPlanner {
     }
 
     private void vacate(PlannedPartition partition, PlannedNode node, MoveReason reason) {
-        if (!reason.overridesPin(model.image.featureLevel())
-                && state.isPinned(partition.topic.id(), partition.id.partition())) {
-            block(
-                    partition,
-                    node.id,
-                    reason,
-                    "its replicas were assigned manually; run 'moldau cluster upgrade finalize' or 'moldau partitions unpin', or drain the node");
-            return;
-        }
         if (partition.image.leader() == PartitionImage.NO_LEADER
                 && !state.mayRecreate(partition.topic, partition.image)) {
             block(partition, node.id, reason, noLeader(partition));
@@ -204,7 +194,6 @@ final class RepairPlanner {
         var image = partition.image;
         return node.receives
                 && node.offlineReplicas.contains(partition.id)
-                && model.image.supports(FeatureLevel.REPLICA_REPAIRS)
                 && !image.reassigning()
                 && !partition.isInSync(node)
                 && image.isr().size()

@@ -182,16 +182,10 @@ public final class NodeClient {
     }
 
     private Channel channelTo(int nodeId) {
-        var current = image();
-        var node = current.node(nodeId);
+        var node = image().node(nodeId);
         if (node == null) {
             throw ApiException.of(
                     Errors.BROKER_ID_NOT_REGISTERED, "There is no node %s.".formatted(nodeId));
-        }
-        if (!current.supports(FeatureLevel.ADMIN_API)) {
-            throw unavailable(
-                    nodeId,
-                    "cannot be queried through another node until every node runs this version and 'moldau cluster upgrade finalize' has been run");
         }
         if (node.fenced()) {
             throw unavailable(nodeId, "is offline");

@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Removes the topics that a user may not describe from the records of a group.
 public record GroupFilter(NameFilter names) {
-    public static final String NO_HISTORY =
-            "Offset history is not recorded until every node runs this version and 'moldau cluster upgrade finalize' has been run.";
 
     /// Returns a leader's report with the time of the commit, and with the visible errors.
     public GroupOffset offset(String group, GroupOffset reported, @Nullable Long committedAtMs) {

@@ -17,7 +17,6 @@ import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.report.GroupFilter;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +26,6 @@ import java.util.Objects;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /// Groups, and their offsets and history.
@@ -162,9 +160,6 @@ record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
     /// Returns the offset history, oldest first, without deleted topics.
     static List<OffsetSnapshot> history(ApiCall call, String id) {
         var image = call.image();
-        if (!image.supports(FeatureLevel.OFFSET_HISTORY)) {
-            throw ApiException.of(Errors.UNSUPPORTED_VERSION, GroupFilter.NO_HISTORY);
-        }
         return new GroupFilter(call).history(call.cluster().offsets().offsetHistory(id), image);
     }
 

@@ -11,11 +11,9 @@ import io.moldau.broker.admin.model.GroupModel.GroupSummary;
 import io.moldau.broker.admin.model.ProblemKind;
 import io.moldau.broker.admin.model.ProblemList;
 import io.moldau.broker.admin.model.ReplicationRisk;
-import io.moldau.broker.admin.route.ApiException;
 import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.quorum.QuorumStatus;
@@ -27,7 +25,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Fills the [ProblemList] from this node's metadata and the reports of all nodes. A problem names
@@ -42,15 +39,7 @@ public final class ProblemFinder {
     }
 
     /// Returns the problems of the overview, for the commands.
-    ///
-    /// @throws ApiException if the feature level does not allow the reports of other nodes
     public List<Problem> find(ApiCall call, QuorumStatus quorum, ReportCache<GroupsReport> groups) {
-        if (!call.image().supports(FeatureLevel.ADMIN_API)) {
-            throw new ApiException(
-                    409,
-                    Errors.UNSUPPORTED_VERSION.name(),
-                    "The nodes do not report their problems until 'moldau cluster upgrade finalize' has been run.");
-        }
         var nodes = call.queryAll(NodeQueries.NODE);
         return find(call, quorum, nodes, new GroupSummaries(groups).list(call, null).items());
     }

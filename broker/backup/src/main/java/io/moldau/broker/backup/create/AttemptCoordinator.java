@@ -9,7 +9,6 @@ import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Impairment;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.OffsetCapture;
@@ -143,7 +142,7 @@ final class AttemptCoordinator {
     /// An impaired broker may not be able to read its file, and must not prevent backups.
     private List<NodeImage> withUnconfirmedKeys(ClusterImage image) {
         return BrokerKeys.brokers(image).stream()
-                .filter(broker -> cut.supports(FeatureLevel.BACKUP_CHECKS) && !broker.isImpaired())
+                .filter(broker ->  !broker.isImpaired())
                 .filter(broker ->
                         BrokerKeys.of(broker.id(), image.backups().state()).getNumber() < number())
                 .toList();
@@ -214,12 +213,6 @@ final class AttemptCoordinator {
                             .formatted(backup.getPartitionCount(), expected));
         }
         var gaps = findGaps(backup.getMetadata(), logs);
-        if (!gaps.isEmpty() && !cut.supports(FeatureLevel.BACKUP_CHECKS)) {
-            var reason =
-                    "%s To back up the rest, select other topics, or run 'moldau cluster upgrade finalize'."
-                            .formatted(Gaps.describe(gaps.getFirst()));
-            return failure(state, reason, true, context);
-        }
         backup.setGapCount(gaps.size())
                 .addAllGaps(gaps.subList(0, Math.min(gaps.size(), Backups.GAPS_MAX)));
         pins.forEach((generation, pinned) -> backup.putPins(generation, pinned.build()));

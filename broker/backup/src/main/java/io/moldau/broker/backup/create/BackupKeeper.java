@@ -8,7 +8,6 @@ import io.moldau.broker.backup.work.Lanes;
 import io.moldau.broker.backup.work.Manifests;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.StoreClaims;
 import io.moldau.metadata.backup.Backups;
@@ -68,7 +67,7 @@ public final class BackupKeeper {
             activities().forEach(Activity::clearFailure);
             expiring.clear();
             sweepDueMs = Long.MIN_VALUE;
-        } else if (!context.access().isFound() && image.supports(FeatureLevel.STORE_CLAIMS)) {
+        } else if (!context.access().isFound() ) {
             // The check of the store reports why.
             activities().forEach(Activity::clearFailure);
         } else if (backups.state().getAdopting()) {

@@ -8,7 +8,6 @@ import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.UploadSlots;
 import io.moldau.env.ExponentialBackoff;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.OffsetCapture;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
@@ -92,7 +91,6 @@ public final class BackupRunner {
         } else if (state.hasAttempt()) {
             failIfOrphaned(image, state);
         } else if (image.firstLiveBroker() == context.nodeId()
-                && image.supports(FeatureLevel.BACKUPS)
                 && !state.getAdopting()) {
             noteFailure(state);
             if (!state.hasRequest()) {

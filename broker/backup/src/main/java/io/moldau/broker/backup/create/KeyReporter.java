@@ -5,7 +5,6 @@ import io.moldau.broker.backup.format.BrokerKeys;
 import io.moldau.broker.backup.work.BackupContext;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.backup.NodeKeys;
 import java.util.List;
@@ -26,9 +25,6 @@ public final class KeyReporter {
     }
 
     public void tick(ClusterImage image) {
-        if (!image.supports(FeatureLevel.BACKUP_CHECKS)) {
-            return;
-        }
         var state = image.backups().state();
         var known = BrokerKeys.of(context.nodeId(), state);
         boolean isAwaited = known.getNumber() < image.backups().attemptNumber();

@@ -21,12 +21,10 @@ final class LostSegments {
     /// local, or null if there is none.
     ///
     /// @param lost the gaps of the tiered records, in order
-    /// @param mayHaveGaps false if the feature level does not allow [LogBackup#getGapsList()]
     static @Nullable LogBackup shorten(
             LogBackup log,
             List<Gap> lost,
             long localStartOffset,
-            boolean mayHaveGaps,
             SegmentReader reader)
             throws IOException {
         for (var gap : lost) {
@@ -38,7 +36,7 @@ final class LostSegments {
             if (isFirst && isLocal) {
                 return log.toBuilder().clearTier().build();
             }
-            if (isFirst && mayHaveGaps) {
+            if (isFirst ) {
                 return log.toBuilder()
                         .clearTier()
                         .setStartOffset(localStartOffset)

@@ -11,7 +11,6 @@ import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.UploadSlots;
 import io.moldau.broker.tiering.format.ChunkBuffers;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.proto.backup.Attempt;
 import io.moldau.proto.backup.Backup;
@@ -194,7 +193,6 @@ final class NodeUpload {
                             cut.description(),
                             lost,
                             cut.localStartOffset(),
-                            image.supports(FeatureLevel.BACKUP_CHECKS),
                             reader);
             if (shortened != null) {
                 taken.put(cut, shortened);

@@ -2,7 +2,6 @@ package io.moldau.broker.backup.create;
 
 import io.moldau.broker.backup.format.Gaps;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import java.util.Comparator;
@@ -27,8 +26,7 @@ final class Selection {
                 !earlier.isEmpty()
                         && earlier.getLast().getGapsList().stream()
                                 .anyMatch(Gaps::isWholePartition);
-        return image.supports(FeatureLevel.BACKUP_CHECKS)
-                && image.backups().state().getRequest().getFailures()
+        return  image.backups().state().getRequest().getFailures()
                         >= (hadGap ? FAILURES_BEFORE_MORE_GAPS : FAILURES_BEFORE_GAPS);
     }
 
@@ -61,12 +59,6 @@ final class Selection {
             return null;
         }
         for (var topic : topics) {
-            if (!image.supports(FeatureLevel.BACKUP_CHECKS)
-                    && state.getInheritancesList().stream()
-                            .anyMatch(each -> each.getTopicId().equals(topic.id().toString()))) {
-                return "The tiered records of %s are still being copied from the backup that was restored. Try again when 'moldau backup list' no longer shows that."
-                        .formatted(topic.name());
-            }
             for (int i = 0; i < topic.partitions().size(); i++) {
                 if (topic.partitions().get(i).leader() == PartitionImage.NO_LEADER) {
                     return "%s-%s has no leader. See 'moldau cluster health', or select other topics."

@@ -4,7 +4,6 @@ import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.ObjectSources;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.work.BackupContext;
-import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ForeignEpochs;
@@ -17,7 +16,6 @@ import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
 import io.moldau.proto.backup.PlannedLog;
 import io.moldau.proto.backup.Restore;
-import io.moldau.proto.backup.RestoredPartition;
 import io.moldau.proto.backup.RestoredTopic;
 import io.moldau.proto.backup.Source;
 import java.io.IOException;
@@ -81,11 +79,9 @@ public final class RestorePlanner {
                         .setSource(source)
                         .setWholeCluster(request.isWholeCluster())
                         .setUntilMs(request.untilMs());
-        // The producers of a single topic are foreign. Skipping their IDs protects only nodes of
-        // earlier releases, and may lead to the IDs with which a recovery continues.
-        if (!source.getClusterId().equals(planner.image.clusterId())
-                && (request.isWholeCluster()
-                        || !planner.image.supports(FeatureLevel.FOREIGN_EPOCHS))) {
+        // The producers of a single topic are foreign. Skipping their IDs may lead to the IDs with
+        // which a recovery continues.
+        if (!source.getClusterId().equals(planner.image.clusterId()) && request.isWholeCluster()) {
             restore.setNextProducerId(
                     backup.metadata().image().parts().nextProducerId()
                             + ClusterRecovery.PRODUCER_ID_INCREMENT);
@@ -110,7 +106,7 @@ public final class RestorePlanner {
         SpaceCheck.ofNodes(context, planned, content.logs(), warnings);
         if (source.getClusterId().equals(planner.image.clusterId())
                 && planner.image.backups().isUnlisted(planned.getSource())
-                && planner.image.supports(FeatureLevel.UNLISTED_BACKUPS)) {
+) {
             restore.setUnlisted(true);
             if (request.url().isEmpty()) {
                 warnings.add(
@@ -173,26 +169,11 @@ public final class RestorePlanner {
                                 request.isWholeCluster()
                                         && backup.metadata().image().links().isCopy(source.name()));
         topic.addAllEarlierSources(ObjectSources.inBackup(backup, source, request.url()));
-        if (topic.getEarlierSourcesCount() > 0 && !image.supports(FeatureLevel.PLANNED_RESTORES)) {
-            throw new BackupException(
-                    "The tiered records of %s were still being copied at the backup, so its restore needs feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
-                            .formatted(source.name(), FeatureLevel.PLANNED_RESTORES.number()));
-        }
         var assignment = assign(name, id, source);
-        int replicas = assignment.getFirst().size();
-        // A single topic is validated like any new one. A whole cluster gets the backup's settings.
-        if (request.isWholeCluster()
-                && !image.supports(FeatureLevel.DERIVED_MIN_ISR)
-                && replicas != source.partitions().getFirst().targetReplicas().size()) {
-            topic.putAllConfigs(
-                    ReplicationDefaults.topicOverrides(
-                            replicas, content.configs(), backup.metadata().image()));
-        }
         for (int i = 0; i < content.partitions().size(); i++) {
-            checkFeatureLevel(source.name(), content.partitions().get(i));
             var partition =
                     content.partitions().get(i).toBuilder().addAllReplicas(assignment.get(i));
-            if (request.isWholeCluster() && image.supports(FeatureLevel.FOREIGN_EPOCHS)) {
+            if (request.isWholeCluster() ) {
                 partition.setPartitionEpoch(
                         ForeignEpochs.partitionEpochContinuing(
                                 source.partitions().get(i), topic.getLeaderEpoch()));
@@ -212,22 +193,6 @@ public final class RestorePlanner {
         }
     }
 
-    /// A node of an earlier release would ignore these fields, and its replicas would differ.
-    private void checkFeatureLevel(String topic, RestoredPartition partition)
-            throws BackupException {
-        boolean skips = partition.getSkippedCount() > 0 || partition.getOmitted();
-        if (!image.supports(FeatureLevel.PLANNED_RESTORES)
-                && (skips || partition.hasEndOffset() || partition.getAbortedOffsetsCount() > 0)) {
-            throw new BackupException(
-                    "%s needs feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
-                            .formatted(
-                                    skips
-                                            ? "--skip-range"
-                                            : "Keeping the transactions of %s whole at that time"
-                                                    .formatted(topic),
-                                    FeatureLevel.PLANNED_RESTORES.number()));
-        }
-    }
 
     /// @param requested 0 for the replication factor in the backup
     static int replicasOf(TopicImage source, int requested, int brokers) {

@@ -92,13 +92,7 @@ final class SchemaRestore {
                                             ? " and more"
                                             : ""));
         }
-        if (!target.supports(FeatureLevel.SCHEMA_REGISTRY) && !plan.visited.isEmpty()) {
-            throw new BackupException(
-                    "The backup has schemas, which need feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
-                            .formatted(FeatureLevel.SCHEMA_REGISTRY.number()));
-        }
-        if (target.supports(FeatureLevel.SCHEMA_REGISTRY)
-                && (topic == null || plan.partBytes > 0)) {
+        if (topic == null || plan.partBytes > 0) {
             plan.endPart();
         }
         if (target.supports(FeatureLevel.SCHEMA_ID_RANGES)

@@ -7,7 +7,6 @@ import io.moldau.broker.objectstore.StoredObject;
 import io.moldau.broker.tiering.Activity;
 import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.backup.BackupChange;
 import io.moldau.proto.backup.Verification;
 import java.io.IOException;
@@ -53,7 +52,6 @@ public final class BackupVerifier {
         if (context.store() == null
                 || !context.access().isFound()
                 || image.firstLiveBroker() != context.nodeId()
-                || !image.supports(FeatureLevel.BACKUP_CHECKS)
                 || state.getAdopting()
                 || (image.backups().byNumber().isEmpty() && last.getDamageCount() == 0)) {
             verifying.clearFailure();
@@ -85,8 +83,7 @@ public final class BackupVerifier {
             throws IOException {
         var image = context.metadata().image();
         var corrupt = new TreeSet<>(image.backups().corruptKeys());
-        if (image.supports(FeatureLevel.BACKUP_CHECKS)
-                && (isCorrupt ? corrupt.add(key) : corrupt.remove(key))) {
+        if (isCorrupt ? corrupt.add(key) : corrupt.remove(key)) {
             var last = image.backups().state().getVerification();
             var next =
                     new DamageScan(context, image, corrupt)

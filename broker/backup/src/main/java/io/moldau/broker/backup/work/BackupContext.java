@@ -12,7 +12,6 @@ import io.moldau.broker.tiering.read.StoreCalls;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -91,12 +90,10 @@ public record BackupContext(
         return new StoreListing(ownBackups(), image, otherStores, image.backups().corruptKeys());
     }
 
-    /// Asks the verification to compare all backups with the store, if the feature level allows it.
+    /// Asks the verification to compare all backups with the store.
     /// If the request is lost, the next periodic comparison finds the same.
     public void requestRecheck() {
-        if (metadata.image().supports(FeatureLevel.BACKUP_CHECKS)) {
-            var _ = submit(BackupChange.newBuilder().setRecheck(true));
-        }
+        var _ = submit(BackupChange.newBuilder().setRecheck(true));
     }
 
     /// Returns the defaults of the topic settings that delete records.

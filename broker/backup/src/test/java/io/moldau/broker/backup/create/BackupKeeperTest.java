@@ -30,10 +30,10 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
+import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.backup.Backups;
 import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.machine.MetadataState;
-import io.moldau.metadata.machine.RoleSubmitter;
 import io.moldau.proto.backup.Attempt;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupRequest;
@@ -71,7 +71,7 @@ class BackupKeeperTest {
         metadata.apply(new MetadataCommand.SetClusterId(store.keys().clusterId()));
         metadata.apply(
                 new MetadataCommand.RaiseFeatureLevel(
-                        metadata.image().clusterId(), FeatureLevel.DELETED_TOPICS.number()));
+                        metadata.image().clusterId(), FeatureLevel.MINIMUM));
     }
 
     @AfterEach
@@ -185,13 +185,7 @@ class BackupKeeperTest {
         @Override
         public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             commands++;
-            return new RoleSubmitter(
-                            this::image,
-                            () -> 1,
-                            _ -> barrier(),
-                            submitted ->
-                                    CompletableFuture.completedFuture(state.apply(submitted, 1)))
-                    .submit(role, command);
+            return CompletableFuture.completedFuture(state.apply(SubmittedCommand.at(image(), role, command), 1));
         }
     }
 

@@ -5,7 +5,6 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.env.HostPort;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.backup.BackupListing;
 import io.moldau.proto.backup.BackupReply;
@@ -95,12 +94,9 @@ public final class BackupClient implements AutoCloseable {
     }
 
     private BackupReply sendTo(HostPort broker, BackupCall call) throws IOException {
-        if (!client.supports(
-                broker, call.hasStore() ? FeatureLevel.STORE_CLAIMS : FeatureLevel.BACKUPS)) {
-            throw CliException.failure(
-                    "%s runs Kafka, or a version of Moldau that has no %s."
-                            .formatted(broker, call.hasStore() ? "such command" : "backups"));
-        }
+        if (!client.isMoldau(broker)) {
+ throw CliException.failure("%s is not a Moldau node.".formatted(broker));
+}
         var topicPermission =
                 "Read on the topic %s, and Create on the new topic or the cluster"
                         .formatted(call.getRestore().getTopic());

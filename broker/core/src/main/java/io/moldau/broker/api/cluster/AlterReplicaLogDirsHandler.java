@@ -4,7 +4,6 @@ import io.moldau.broker.api.MetadataAccess;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.metadata.BalancerCommand.SetPinned;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeBalancer;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -59,7 +58,7 @@ public record AlterReplicaLogDirsHandler(
             var topic = image.topic(partition.topic());
             if (topic != null
                     && result.join() == Errors.NONE
-                    && image.supports(FeatureLevel.BALANCER)) {
+) {
                 accepted.computeIfAbsent(topic.id(), _ -> new ArrayList<>())
                         .add(partition.partition());
             }

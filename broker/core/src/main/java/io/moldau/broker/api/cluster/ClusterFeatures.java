@@ -25,25 +25,18 @@ public final class ClusterFeatures {
                     "kraft.version", (short) 1,
                     "eligible.leader.replicas.version", (short) 1);
 
-    /// Level 2 is KIP-890. Advertised once the cluster's feature level supports transactions.
-    private static final String TRANSACTION_VERSION = "transaction.version";
-
-    private static final short TRANSACTIONS = 2;
-
-    /// Level 1 is KIP-848. Advertised once the cluster's feature level supports consumer groups.
-    private static final String GROUP_VERSION = "group.version";
-
-    private static final short CONSUMER_GROUPS = 1;
-
-    /// Level 1 is KIP-1071. Advertised once the cluster's feature level supports streams groups.
-    private static final String STREAMS_VERSION = "streams.version";
-
-    private static final short STREAMS_GROUPS = 1;
-
-    /// Level 1 is KIP-932, and level 2 adds dead-letter topics (KIP-1191).
-    private static final String SHARE_VERSION = "share.version";
-
-    private static final short SHARE_GROUPS = 2;
+    /// The Kafka features that every cluster has, and that Kafka can also turn off with level 0.
+    ///
+    /// - `transaction.version`: level 2 is KIP-890
+    /// - `group.version`: level 1 is KIP-848
+    /// - `streams.version`: level 1 is KIP-1071
+    /// - `share.version`: level 1 is KIP-932, and level 2 adds dead-letter topics (KIP-1191)
+    private static final Map<String, Short> PROTOCOL_LEVELS =
+            Map.of(
+                    "transaction.version", (short) 2,
+                    "group.version", (short) 1,
+                    "streams.version", (short) 1,
+                    "share.version", (short) 2);
 
     private ClusterFeatures() {}
 
@@ -51,22 +44,8 @@ public final class ClusterFeatures {
         var supported = new TreeMap<String, Range>();
         var finalized = new TreeMap<>(FIXED_LEVELS);
         FIXED_LEVELS.forEach((name, level) -> supported.put(name, new Range(level, level)));
-        if (image.supports(FeatureLevel.TRANSACTIONS)) {
-            supported.put(TRANSACTION_VERSION, new Range((short) 0, TRANSACTIONS));
-            finalized.put(TRANSACTION_VERSION, TRANSACTIONS);
-        }
-        if (image.supports(FeatureLevel.CONSUMER_GROUPS)) {
-            supported.put(GROUP_VERSION, new Range((short) 0, CONSUMER_GROUPS));
-            finalized.put(GROUP_VERSION, CONSUMER_GROUPS);
-        }
-        if (image.supports(FeatureLevel.STREAMS_GROUPS)) {
-            supported.put(STREAMS_VERSION, new Range((short) 0, STREAMS_GROUPS));
-            finalized.put(STREAMS_VERSION, STREAMS_GROUPS);
-        }
-        if (image.supports(FeatureLevel.SHARE_GROUPS)) {
-            supported.put(SHARE_VERSION, new Range((short) 0, SHARE_GROUPS));
-            finalized.put(SHARE_VERSION, SHARE_GROUPS);
-        }
+        finalized.putAll(PROTOCOL_LEVELS);
+        PROTOCOL_LEVELS.forEach((name, level) -> supported.put(name, new Range((short) 0, level)));
         supported.put(MOLDAU_VERSION, new Range((short) 1, (short) FeatureLevel.NEWEST));
         finalized.put(MOLDAU_VERSION, (short) image.featureLevel());
         return new BrokerFeatures(supported, finalized, image.appliedIndex());

@@ -45,9 +45,6 @@ public record ConsumerGroupHeartbeatHandler(
         if (!isEnabled) {
             return reject(request, Errors.UNSUPPORTED_VERSION, DISABLED);
         }
-        if (!groups.supportsConsumerGroups()) {
-            return CompletableFuture.completedFuture(unavailableResponse(request));
-        }
         var validationError = validate(context.apiVersion(), request);
         if (validationError.isPresent()) {
             return reject(request, Errors.INVALID_REQUEST, validationError.get());
@@ -67,17 +64,6 @@ public record ConsumerGroupHeartbeatHandler(
                 .thenApply(ConsumerGroupHeartbeatHandler::response);
     }
 
-    private ConsumerGroupHeartbeatResponseData unavailableResponse(
-            ConsumerGroupHeartbeatRequestData request) {
-        return groups.isAboutToSupportConsumerGroups()
-                ? errorResponse(
-                        request, Errors.COORDINATOR_LOAD_IN_PROGRESS, "The cluster is starting.")
-                : errorResponse(
-                        request,
-                        Errors.UNSUPPORTED_VERSION,
-                        "The consumer protocol is not available until the cluster upgrade is"
-                                + " finalized: see 'moldau cluster upgrade finalize'.");
-    }
 
     /// Returns the error message for a request that is invalid regardless of the group's state.
     private static Optional<String> validate(

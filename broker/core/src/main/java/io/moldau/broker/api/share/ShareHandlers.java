@@ -9,7 +9,6 @@ import io.moldau.proto.share.SharePartitionStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// Lists the handlers for share groups.
 public final class ShareHandlers {
@@ -22,7 +21,7 @@ public final class ShareHandlers {
             ShareRequests requests,
             Function<ShareGroupImage, CompletableFuture<List<SharePartitionStatus>>> describer) {
         var store = node.store();
-        return Stream.<RequestHandler<?, ?>>of(
+        return List.of(
                         new ShareGroupHeartbeatHandler(groups),
                         new ShareGroupDescribeHandler(groups, store),
                         new ShareFetchHandler(
@@ -31,7 +30,6 @@ public final class ShareHandlers {
                         new DescribeShareGroupOffsetsHandler(groups, store, describer),
                         new AlterShareGroupOffsetsHandler(groups, store),
                         new DeleteShareGroupOffsetsHandler(groups, store))
-                .<RequestHandler<?, ?>>map(handler -> new ShareFeatureGate<>(handler, store))
-                .toList();
+;
     }
 }

@@ -25,7 +25,6 @@ public final class StreamsHandlers {
             LongFunction<Outcome.@Nullable Rejected> topologyLimit) {
         var gate =
                 new StreamsProtocolGate(
-                        node.store(),
                         node.config()
                                 .getList(GroupSettings.COORDINATOR_REBALANCE_PROTOCOLS)
                                 .contains("streams"));

@@ -197,7 +197,7 @@ public record TopicCreator(
                         : replicationFactor;
         int count =
                 partitions == USE_DEFAULT ? config.getInt(LogSettings.NUM_PARTITIONS) : partitions;
-        return TopicCommands.create(name, count, factor, assignment, configs, metadata.image());
+        return TopicCommands.create(name, count, factor, assignment, configs);
     }
 
     private sealed interface Assignment {

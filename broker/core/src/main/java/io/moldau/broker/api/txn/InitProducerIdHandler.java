@@ -3,15 +3,12 @@ package io.moldau.broker.api.txn;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.txn.TransactionCoordinator;
-import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// `InitProducerId`, API key 22, versions 0–5.
 ///
@@ -27,7 +24,6 @@ import org.slf4j.LoggerFactory;
 /// - v5: transaction error codes
 public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinator transactions)
         implements RequestHandler<InitProducerIdRequestData, InitProducerIdResponseData> {
-    private static final Logger LOGGER = LoggerFactory.getLogger(InitProducerIdHandler.class);
     private static final short FENCED_VERSION = 4;
     private static final int NONE = -1;
 
@@ -47,21 +43,6 @@ public record InitProducerIdHandler(ProducerIdManager ids, TransactionCoordinato
 
     private CompletableFuture<InitProducerIdResponseData> initTransactional(
             RequestContext context, InitProducerIdRequestData request) {
-        if (!transactions.isSupported()) {
-            if (transactions.isAboutToBeSupported()) {
-                return CompletableFuture.completedFuture(
-                        rejection(Errors.COORDINATOR_LOAD_IN_PROGRESS));
-            }
-            RepetitionLimiter.atWarn(
-                            LOGGER,
-                            "rejected transactional producer: the cluster upgrade is not finalized,"
-                                    + " see moldau cluster upgrade status",
-                            "not finalized")
-                    .addKeyValue("transactionalId", request.transactionalId())
-                    .addKeyValue("clientId", context.clientId())
-                    .log();
-            return CompletableFuture.completedFuture(rejection(Errors.UNSUPPORTED_VERSION));
-        }
         if (!transactions.isValidTimeout(request.transactionTimeoutMs())) {
             return CompletableFuture.completedFuture(rejection(Errors.INVALID_TRANSACTION_TIMEOUT));
         }

@@ -63,9 +63,6 @@ public record TxnOffsetCommitHandler(
     @Override
     public CompletableFuture<TxnOffsetCommitResponseData> handle(
             RequestContext context, TxnOffsetCommitRequestData request) {
-        if (!transactions.isSupported()) {
-            return reject(request, Errors.UNSUPPORTED_VERSION, "");
-        }
         var commits =
                 ParsedOffsetCommit.parse(
                         request.topics().stream().map(TxnOffsetCommitHandler::asCommit).toList(),

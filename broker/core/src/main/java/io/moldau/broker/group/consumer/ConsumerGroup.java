@@ -6,7 +6,6 @@ import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ConsumerGroupImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeConsumerGroup;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// their previous owners have revoked them. There is no group-wide synchronization barrier.
 ///
 /// This is a pure state machine that takes a heartbeat and the time and returns the response. The
-/// caller obtains the changes from [#beginSave(int, int)], and must hold the response until
+/// caller obtains the changes from [#beginSave(int)], and must hold the response until
 /// [#isSaved(String)] is true.
 public final class ConsumerGroup {
     /// The epoch of a group before its first member; the first assignment is in the next epoch.
@@ -265,8 +264,8 @@ public final class ConsumerGroup {
 
     /// Returns the oldest unsaved changes. No other save may begin until
     /// [#onSaveCompleted(boolean)] is called.
-    public ChangeConsumerGroup beginSave(int coordinatorEpoch, int featureLevel) {
-        var changes = members.beginSave(FeatureLevel.SHARED_SUBSCRIPTIONS.isIn(featureLevel));
+    public ChangeConsumerGroup beginSave(int coordinatorEpoch) {
+        var changes = members.beginSave();
         return new ChangeConsumerGroup(
                 groupId,
                 target.groupEpoch(),

@@ -11,7 +11,6 @@ import io.moldau.broker.group.common.DeferredResponses;
 import io.moldau.broker.group.common.Group;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.HeartbeatGroupEntry;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.HeapSize;
 import io.moldau.metadata.MetadataCommand;
@@ -181,7 +180,7 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
 
     @Override
     protected MetadataCommand beginSave() {
-        return group.beginSave(coordinatorEpoch(), context.store().image().featureLevel());
+        return group.beginSave(coordinatorEpoch());
     }
 
     @Override
@@ -203,7 +202,7 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
         return saved == null
                 ? 0
                 : saved.topicNamesBytes(
-                                context.store().image().supports(FeatureLevel.SHARED_SUBSCRIPTIONS))
+)
                         + saved.members().values().stream()
                                 .mapToLong(member ->
                                         HeapSize.of(member.topicRegex())

@@ -2,10 +2,8 @@ package io.moldau.broker.group.consumer;
 
 import io.moldau.broker.coordinator.CoordinatorRuntime;
 import io.moldau.broker.group.classic.ClassicGroupEntry;
-import io.moldau.broker.group.classic.ClassicGroupSettings;
 import io.moldau.broker.group.common.GroupContext;
 import io.moldau.broker.group.common.GroupEntry;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.GroupCommand;
 import java.util.List;
 import java.util.Optional;
@@ -116,11 +114,7 @@ public final class ConsumerGroupProcessor {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(response); // A rejected join upgrades nothing.
         }
-        int bytesMax =
-                context.store().image().supports(FeatureLevel.COMPRESSED_COMMANDS)
-                        ? GroupCommand.COMPRESSIBLE_BYTES_MAX
-                        : ClassicGroupSettings.LARGEST_MAX_BYTES;
-        if (group.savedBytes() > bytesMax) {
+        if (group.savedBytes() > GroupCommand.COMPRESSIBLE_BYTES_MAX) {
             runtime.unloadOrSchedule(entry);
             return CompletableFuture.completedFuture(
                     cannotUpgrade(

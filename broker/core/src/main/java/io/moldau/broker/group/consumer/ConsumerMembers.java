@@ -154,13 +154,10 @@ final class ConsumerMembers {
     ///
     /// A removal precedes the member that has taken over its instance id. The classic members of an
     /// upgraded group already own their partitions, so the first save has all of them.
-    ///
-    /// @param omitsStoredTopics whether the cluster supports `membersWithStoredTopics`
-    Changes beginSave(boolean omitsStoredTopics) {
+    Changes beginSave() {
         Predicate<ConsumerMember> keepsTopics =
                 member ->
-                        omitsStoredTopics
-                                && member.subscription.names().equals(member.storedTopics);
+ member.subscription.names().equals(member.storedTopics);
         var save =
                 unsaved.beginSave(
                         id -> !members.containsKey(id) || (isNew && members.get(id).isClassic()),

@@ -7,7 +7,6 @@ import io.moldau.broker.group.history.RebalanceEvent;
 import io.moldau.broker.group.history.RebalanceReason;
 import io.moldau.broker.group.history.RebalanceReason.Kind;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.GroupCommand;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.share.ShareGroupChange;
@@ -38,8 +37,7 @@ final class ShareGroup {
     /// The epoch of a restored member until its first heartbeat, because epochs are not saved.
     private static final int UNKNOWN_EPOCH = -1;
 
-    /// The limit on the metadata of one member, which must fit into a metadata command. Below
-    /// [FeatureLevel#COMPRESSED_COMMANDS], a coordinator may need to save all members in one.
+    /// The limit on the metadata of one member, which must fit into a metadata command.
     private static final int MEMBER_BYTES_MAX = 6 * 1024 * 1024;
 
     private static final class Member {
@@ -226,10 +224,7 @@ final class ShareGroup {
                         "The subscription has %s bytes, more than the limit of %s: use fewer topics."
                                 .formatted(after.sizeBytes(), MEMBER_BYTES_MAX));
             }
-            int bytesMax =
-                    image.supports(FeatureLevel.COMPRESSED_COMMANDS)
-                            ? GroupCommand.COMPRESSIBLE_BYTES_MAX
-                            : MEMBER_BYTES_MAX;
+            int bytesMax = GroupCommand.COMPRESSIBLE_BYTES_MAX;
             if (memberBytes + growth(before, after) > bytesMax) {
                 return ShareHeartbeatResult.rejected(
                         Errors.GROUP_MAX_SIZE_REACHED,

@@ -6,7 +6,6 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.LinkedTopic;
@@ -55,11 +54,7 @@ public record LinkWriteCheck(String topicName, Replica replica, Supplier<Cluster
     @Nullable AppendResult interceptMarker(ProducerEpoch producer, int coordinatorEpoch) {
         if (producer.producerId() == Links.REVERSE_PRODUCER_ID) {
             // The reversed link of another cluster fills the offsets without a record in this way.
-            // Earlier versions write the epoch 0, which a higher one in the log would fence.
-            int epoch =
-                    image.get().supports(FeatureLevel.ROLE_EPOCHS)
-                            ? Math.max(0, coordinatorEpoch)
-                            : 0;
+            int epoch = Math.max(0, coordinatorEpoch);
             var filler = new TxnEndMarker(producer.producerId(), producer.epoch(), epoch, false);
             return isCopy() ? readOnly() : replica.appendMarker(filler);
         }

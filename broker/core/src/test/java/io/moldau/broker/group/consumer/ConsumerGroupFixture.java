@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ConsumerGroupImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.PartitionId;
 import java.util.ArrayList;
@@ -102,7 +101,7 @@ final class ConsumerGroupFixture {
 
     private void save() {
         while (savesAtOnce && group.mayBeginSave()) {
-            store.apply(group.beginSave(MetadataCommand.ANY_COORDINATOR, FeatureLevel.NEWEST));
+            store.apply(group.beginSave(MetadataCommand.ANY_COORDINATOR));
             group.onSaveCompleted(true);
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.common.HeartbeatGroupEntry;
 import io.moldau.metadata.ConsumerGroupImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.codec.CommandCodec;
 import java.util.Collections;
@@ -24,9 +23,8 @@ class SplitSavesTest {
 
     @Property(tries = 6, seed = "1")
     void everyCommandFitsAndLeavesEachPartitionOneOwner(
-            @ForAll long seed, @ForAll boolean omitsStoredTopics) {
+            @ForAll long seed) {
         var random = new Random(seed);
-        int level = omitsStoredTopics ? FeatureLevel.NEWEST : FeatureLevel.LOG_COMPARISONS.number();
         var fixture = ConsumerGroupFixture.stable(24, "first");
         fixture.savesAtOnce = false;
         for (int step = 0; step < 30; step++) {
@@ -43,11 +41,11 @@ class SplitSavesTest {
             fixture.clients.forEach(ConsumerGroupFixture.Client::heartbeats);
             for (int i = random.nextInt(3); i > 0 && fixture.group.mayBeginSave(); i--) {
                 boolean isKnown = random.nextInt(4) > 0;
-                save(fixture, level, isKnown || random.nextBoolean(), isKnown);
+                save(fixture, isKnown || random.nextBoolean(), isKnown);
             }
         }
         while (fixture.group.mayBeginSave()) {
-            save(fixture, level, true, true);
+            save(fixture, true, true);
         }
 
         assertThat(fixture.store.image().consumerGroup("g").members().values())
@@ -58,8 +56,8 @@ class SplitSavesTest {
     }
 
     private static void save(
-            ConsumerGroupFixture fixture, int level, boolean isApplied, boolean isKnown) {
-        var command = fixture.group.beginSave(MetadataCommand.ANY_COORDINATOR, level);
+            ConsumerGroupFixture fixture,  boolean isApplied, boolean isKnown) {
+        var command = fixture.group.beginSave(MetadataCommand.ANY_COORDINATOR);
         var encoded = CommandCodec.encode(command);
         assertThat((long) encoded.getSerializedSize())
                 .isLessThan(3 * HeartbeatGroupEntry.COMMAND_BYTES / 2);

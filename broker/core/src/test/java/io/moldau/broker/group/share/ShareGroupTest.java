@@ -36,7 +36,7 @@ class ShareGroupTest {
         state.apply(new SetClusterId("cluster"));
         state.apply(
                 RegisterNode.standalone(1, new Uuid(1, 1), new Uuid(2, 2), List.of(), null, -1));
-        state.apply(new RaiseFeatureLevel("cluster", FeatureLevel.SHARE_GROUPS.number()));
+        state.apply(new RaiseFeatureLevel("cluster", FeatureLevel.MINIMUM));
         createTopic("jobs", 2);
     }
 

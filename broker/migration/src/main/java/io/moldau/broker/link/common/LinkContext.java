@@ -4,7 +4,6 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.MetadataStore;
@@ -41,9 +40,6 @@ public record LinkContext(
         BiFunction<Role, MetadataCommand, CompletableFuture<Outcome>> submitter,
         Supplier<BrokerConfig> settings,
         Clock clock) {
-    /// The remedy if [#storesComparisons()] is false.
-    public static final String FINALIZE =
-            "upgrade every node, then run 'moldau cluster upgrade finalize'";
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LinkContext.class);
 
@@ -93,10 +89,6 @@ public record LinkContext(
                 .topic(image().configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
     }
 
-    /// Returns true if the cluster has finalized [FeatureLevel#LINK_COMPARISONS].
-    public boolean storesComparisons() {
-        return image().supports(FeatureLevel.LINK_COMPARISONS);
-    }
 
     /// Returns the monotonic time.
     public long nowMs() {

@@ -99,11 +99,6 @@ public final class LocalGroups {
                         .allMatch(OffsetAndMetadata::isCopied);
     }
 
-    /// Returns true if the offset is a client's and not the link's. Before the feature level that
-    /// marks the copies, that is assumed for a group that has had members.
-    public boolean isFromClient(String id, OffsetAndMetadata offset) {
-        return link.storesComparisons() ? !offset.isCopied() : link.image().hasGroup(id);
-    }
 
     /// Commits offsets as the link's copies.
     public CompletableFuture<Outcome> commitCopies(
@@ -120,7 +115,7 @@ public final class LocalGroups {
                 new CommitOffsets(
                         id,
                         link.clock().wallMs(),
-                        link.storesComparisons() ? OffsetAndMetadata.COPIED : -1,
+                        OffsetAndMetadata.COPIED,
                         commits,
                         MetadataCommand.ANY_COORDINATOR));
     }

@@ -71,7 +71,7 @@ final class GroupComparison {
                                 here == null ? NONE : here.offset(),
                                 there == null ? NONE : there.offset(),
                                 isUsed,
-                                here != null && local.isFromClient(group, here)),
+                                here != null && !here.isCopied()),
                         findings);
             }
         });

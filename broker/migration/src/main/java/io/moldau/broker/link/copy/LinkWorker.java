@@ -10,7 +10,6 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.HostPort;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
@@ -99,7 +98,7 @@ public final class LinkWorker implements Runnable {
             sessions.values().forEach(session -> session.signal.wake());
         }
         updateTasks(image);
-        if (endsReport.isDone() && image.supports(FeatureLevel.PROMOTED_ENDS)) {
+        if (endsReport.isDone() ) {
             endsReport = submit(promotedEndsIn(image));
         }
         if (tasks.isEmpty()) {

@@ -1,14 +1,12 @@
 package io.moldau.broker.link.copy;
 
 import io.moldau.broker.client.ClusterClient;
-import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.copy.ReversePlan.Step;
 import io.moldau.broker.link.copy.ReverseRequests.ProducerState;
 import io.moldau.broker.partition.LinkedLog;
 import io.moldau.env.HostPort;
 import io.moldau.log.batch.BatchLayout;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.ReportUnwritten;
@@ -164,12 +162,10 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         }
     }
 
-    /// Earlier versions write markers with the coordinator epoch 0, so it must not rise while one
-    /// of them can become the leader.
     private ReverseProducer producerAfter(ProducerState state, PartitionTask task) {
         return new ReverseProducer(
                 state,
-                context.link.image().supports(FeatureLevel.ROLE_EPOCHS) ? task.leaderEpoch : 0,
+                task.leaderEpoch,
                 context.link.topicConfig(task.name().topic()).compacts());
     }
 
@@ -262,13 +258,6 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
         // Kafka Streams creates such topics, and deletes only the records that it has processed.
         if (topic.endsWith("-repartition") && context.link.topicConfig(topic).retentionMs() < 0) {
             return true;
-        }
-        if (!context.link.storesComparisons()) {
-            release(
-                    each,
-                    "records were deleted before they were written back, and this feature level cannot record the loss; to continue, "
-                            + LinkContext.FINALIZE);
-            return false;
         }
         var report =
                 ReportUnwritten.newBuilder()

@@ -378,8 +378,7 @@ final class CutoverRun {
 
     private CutoverResult.Builder resultWith(@Nullable Comparison comparison) {
         var result = CutoverResult.newBuilder().setCutoverId(id);
-        return comparison != null && link.storesComparisons()
-                ? result.setComparison(comparison)
+        return comparison != null                 ? result.setComparison(comparison)
                 : result;
     }
 

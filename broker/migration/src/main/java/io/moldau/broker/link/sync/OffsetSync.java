@@ -82,7 +82,7 @@ final class OffsetSync {
                                     here ->
                                             !hasMembers
                                                     && groups.isListed(group)
-                                                    && !local.isFromClient(group, here)
+                                                    && here.isCopied()
                                                     && here.commitTimestampMs() < renewBeforeMs);
                     if (!changes.isEmpty() && hasMembers) {
                         withMembers.add(group);
@@ -152,7 +152,7 @@ final class OffsetSync {
                             && ((here.offset() == offset
                                             && here.metadata().equals(there.metadata())
                                             && !needsRenewal.test(here))
-                                    || (here.offset() > offset && local.isFromClient(group, here)));
+                                    || (here.offset() > offset && !here.isCopied()));
             if (progress.getKnown() && !isCurrent) {
                 // A consumer would wait forever for an epoch above the partition's.
                 int epoch = there.leaderEpoch().orElse(-1);

@@ -97,10 +97,7 @@ final class TopicSync {
                     var inherited = ReplicationDefaults.withMinIsr(factor, Map.of(), link.image());
                     var copied = TopicConfigs.of(config, link.settings().get(), inherited);
                     unsupported.addAll(copied.unsupported());
-                    var overrides =
-                            ReplicationDefaults.topicOverrides(
-                                    factor, copied.overrides(), link.image());
-                    sync(linked, description, factor, overrides);
+                    sync(linked, description, factor, copied.overrides());
                 }
             } catch (LinkException e) {
                 skipped.put(name, e.getMessage());

@@ -45,12 +45,8 @@ public final class LinkFixture implements AutoCloseable {
     private final SourceCluster source;
 
     public LinkFixture() {
-        this(FeatureLevel.LINK_COMPARISONS);
-    }
-
-    public LinkFixture(FeatureLevel level) {
         clock.advance(1_000_000);
-        assertThat(store.apply(new RaiseFeatureLevel("", level.number())))
+        assertThat(store.apply(new RaiseFeatureLevel("", FeatureLevel.MINIMUM)))
                 .isInstanceOf(Outcome.Accepted.class);
         try {
             port = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));

@@ -19,7 +19,6 @@ import io.moldau.broker.config.CommonSettings;
 import io.moldau.broker.config.ReadProtection;
 import io.moldau.broker.tiering.owner.StoreOperations;
 import io.moldau.env.FailureCauses;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
 import io.moldau.proto.backup.Backup;
@@ -53,15 +52,6 @@ public record BackupCalls(
         BooleanSupplier isRestoring) {
 
     public CompletableFuture<BackupReply> handle(BackupCall call) {
-        var image = metadata().image();
-        if (!call.hasListAfter() && !image.supports(FeatureLevel.BACKUPS)) {
-            return CompletableFuture.completedFuture(
-                    error(
-                                    "Backups need feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
-                                            .formatted(FeatureLevel.BACKUPS.number()))
-                            .setRetriable(image.isAboutToReach(FeatureLevel.BACKUPS))
-                            .build());
-        }
         return metadata()
                 .barrier()
                 .handle((_, failure) -> failure == null)

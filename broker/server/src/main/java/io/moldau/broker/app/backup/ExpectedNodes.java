@@ -2,7 +2,6 @@ package io.moldau.broker.app.backup;
 
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -46,14 +45,7 @@ record ExpectedNodes(int self, List<HostPort> join, int brokersMin) {
             return Optional.of("node " + stopped.get());
         }
         long brokers = running.stream().filter(NodeImage::isBroker).count();
-        if (brokers < brokersMin) {
-            return Optional.of("brokers: %s of %s are running".formatted(brokers, brokersMin));
-        }
-        return image.supports(FeatureLevel.BACKUPS)
-                ? Optional.empty()
-                : Optional.of(
-                        "feature level %s, which every node must support"
-                                .formatted(FeatureLevel.BACKUPS.number()));
+        return brokers < brokersMin ? Optional.of("brokers: %s of %s are running".formatted(brokers, brokersMin)) : Optional.empty();
     }
 
     private static boolean isAt(NodeImage node, HostPort address) {

@@ -49,11 +49,10 @@ final class OwnedStore implements ObjectStore {
     private NamedStore writable() throws IOException {
         var claims = context.claims();
         var finding = locator.last();
-        if (claims.isSupported()
-                && (finding == null || finding.claim().getSequence() < claims.writtenSequence())) {
+        if (finding == null || finding.claim().getSequence() < claims.writtenSequence()) {
             var _ = locator.locate();
         }
-        if (claims.isSupported() ? !ownership.mayWrite() : ownership.isSuperseded()) {
+        if (!ownership.mayWrite()) {
             throw refusal("write to");
         }
         return locator.current();
@@ -113,7 +112,7 @@ final class OwnedStore implements ObjectStore {
             message = problem.message();
         } else if (claims.state().hasMove()) {
             message = "The cluster is moving to another store";
-        } else if (finding != null && claims.isSupported() && !finding.isOwn()) {
+        } else if (finding != null &&  !finding.isOwn()) {
             message = ownership.mismatch(finding, claims);
         } else {
             message = "This node has not proved yet that it may %s the store".formatted(verb);

@@ -15,14 +15,12 @@ final class Ownership {
 
     private final OwnerContext context;
     private final StoreLocator locator;
-    private final StoreMarker marker;
     private volatile @Nullable Problem problem;
     private volatile @Nullable Tenure tenure;
 
-    Ownership(OwnerContext context, StoreLocator locator, StoreMarker marker) {
+    Ownership(OwnerContext context, StoreLocator locator) {
         this.context = context;
         this.locator = locator;
-        this.marker = marker;
     }
 
     /// Records and returns the problem that a finding shows, or null. Unless the finding is free of
@@ -62,7 +60,7 @@ final class Ownership {
                     "Another cluster with the ID %s has written to the store, so this one neither uploads nor deletes. One of them was started from a copy of the other's disks, or was given the same ID. Stop one for good, and run 'moldau remote take-over' on the other"
                             .formatted(claims.image().clusterId()));
         }
-        if (claims.isSupported() && !finding.isOwn()) {
+        if (!finding.isOwn()) {
             return new Problem(StoreStatus.State.MISMATCH, mismatch(finding, claims));
         }
         return finding.hasObjection(context.keys())
@@ -98,11 +96,7 @@ final class Ownership {
     boolean isFound() {
         var claims = context.claims();
         var finding = locator.last();
-        return claims.isSupported()
-                ? finding != null
-                        && isCurrent(finding, claims)
-                        && (finding.hasClaim() || isSuperseded())
-                : marker.isFound();
+        return finding != null && isCurrent(finding, claims) && (finding.hasClaim() || isSuperseded());
     }
 
     /// Returns false if the cluster has moved, or has taken a store over, since the listing.
@@ -116,10 +110,7 @@ final class Ownership {
         var finding = locator.last();
         return finding != null
                 && !isSuperseded()
-                && (claims.isSupported()
-                        ? claims.covers(finding.claim(), context.nodeId())
-                                && finding.claim().getSequence() >= sequence
-                        : marker.isFound());
+                && claims.covers(finding.claim(), context.nodeId()) && finding.claim().getSequence() >= sequence;
     }
 
     boolean isSuperseded() {
@@ -136,19 +127,13 @@ final class Ownership {
         if (finding == null || problem != null || claims.state().hasMove()) {
             return false;
         }
-        return claims.isSupported()
-                ? claims.covers(finding.claim(), context.nodeId())
-                        && context.nowMs() >= deletableFromMs()
-                : claims.image().tieredLogs().state().getMarker().isEmpty() || marker.isFound();
+        return claims.covers(finding.claim(), context.nodeId()) && context.nowMs() >= deletableFromMs();
     }
 
     /// Returns the time from which a listing would show the objection of another running cluster.
     long deletableFromMs() {
         var claims = context.claims();
         var current = tenure;
-        if (!claims.isSupported()) {
-            return Long.MIN_VALUE;
-        }
         return current == null || current.firstSequence() != claims.state().getFirstSequence()
                 ? Long.MAX_VALUE
                 : current.sinceMs() + 2 * context.periodMs();

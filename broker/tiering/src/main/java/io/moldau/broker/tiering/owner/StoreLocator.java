@@ -66,7 +66,7 @@ final class StoreLocator {
                         .filter(written -> keys.contains(names.of(written)))
                         .findFirst()
                         .orElse(Claim.getDefaultInstance());
-        boolean isFirst = after.isSupported() && !after.state().hasWritten();
+        boolean isFirst =  !after.state().hasWritten();
         var backups =
                 isFirst || !hasComparedBackups ? names.listBackups(store) : new TreeSet<Long>();
         return new Finding(
@@ -94,7 +94,7 @@ final class StoreLocator {
         if (last == null || finding.listedAtMs() >= last.listedAtMs()) {
             last = finding;
             hasComparedBackups =
-                    (finding.hasClaim() || !claims.isSupported()) && !finding.hasUnknown(claims);
+                    finding.hasClaim() && !finding.hasUnknown(claims);
         }
         return last;
     }

@@ -2,7 +2,6 @@ package io.moldau.broker.tiering.owner;
 
 import io.moldau.broker.objectstore.ObjectStore;
 import io.moldau.broker.tiering.Activity;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.tiering.MoveChange;
 import io.moldau.proto.tiering.StoreCall;
 import io.moldau.proto.tiering.StoreChange;
@@ -43,11 +42,6 @@ public final class StoreOperations {
 
     /// The metadata must be current.
     public CompletableFuture<StoreReply> handle(StoreCall call) {
-        if (!context.claims().isSupported() && !call.hasDescribe() && !call.hasListStrays()) {
-            return refused(
-                    "This needs feature level %s. Upgrade every node, and run 'moldau cluster upgrade finalize'."
-                            .formatted(FeatureLevel.STORE_CLAIMS.number()));
-        }
         CompletableFuture<StoreReply.Builder> reply =
                 switch (call.getKindCase()) {
                     case DESCRIBE -> CompletableFuture.completedFuture(StoreReply.newBuilder());

@@ -29,7 +29,6 @@ public final class StoreOwner implements StoreAccess {
 
     private final OwnerContext context;
     private final StoreLocator locator;
-    private final StoreMarker marker;
     private final Ownership ownership;
     private final OwnedStore store;
     private final ClaimWriter writer;
@@ -47,8 +46,7 @@ public final class StoreOwner implements StoreAccess {
     public StoreOwner(OwnerContext context) {
         this.context = context;
         this.locator = new StoreLocator(context);
-        this.marker = new StoreMarker(context);
-        this.ownership = new Ownership(context, locator, marker);
+        this.ownership = new Ownership(context, locator);
         this.store = new OwnedStore(context, locator, ownership);
         this.writer = new ClaimWriter(context);
         this.schedule = new ClaimSchedule(context);
@@ -75,7 +73,6 @@ public final class StoreOwner implements StoreAccess {
     @Override
     public void tick() {
         var claims = context.claims();
-        marker.tick();
         mover.tick();
         inquiries.tick();
         boolean isClaimDue = schedule.isDue(claims);
@@ -237,8 +234,7 @@ public final class StoreOwner implements StoreAccess {
     public boolean isPreparing() {
         var claims = context.claims();
         return claims.state().getMove().getPaused()
-                || (claims.isSupported()
-                        && !claims.coversLiveBrokers()
+                || ( !claims.coversLiveBrokers()
                         && !isBlocked()
                         && check.failure() == null);
     }
@@ -264,7 +260,7 @@ public final class StoreOwner implements StoreAccess {
                                 "store",
                                 problem.message(),
                                 problemSinceMs);
-        return Stream.of(found, check.failure(), marker.failure(), mover.failure())
+        return Stream.of(found, check.failure(),  mover.failure())
                 .filter(Objects::nonNull);
     }
 }
