@@ -83,7 +83,7 @@ public record ConsumerGroupImage(
         return counts.entrySet().stream()
                 .mapToLong(each ->
                         HeapSize.ofTopicNames(each.getKey())
-                                * ( isShareable(each.getKey()) ? 1 : each.getValue()))
+                                * (isShareable(each.getKey()) ? 1 : each.getValue()))
                 .sum();
     }
 

@@ -19,7 +19,7 @@ public interface MetadataStore {
     /// visible to local reads. The commands of one caller are applied in submission order, except
     /// that elections and changes of a node's state may overtake other commands.
     ///
-    /// The command is rejected if this node no longer has `role` when the command is applied.  Below
+    /// The command is rejected if this node no longer has `role` when the command is applied. Below
     /// [FeatureLevel#ROLE_EPOCHS], the log cannot store the role, and it is not checked.
     CompletableFuture<Outcome> submit(Role role, MetadataCommand command);
 

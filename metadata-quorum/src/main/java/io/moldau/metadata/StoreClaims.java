@@ -12,7 +12,6 @@ public record StoreClaims(ClusterImage image) {
         return image.tieredLogs().state().getStore();
     }
 
-
     /// Returns true if the store may have objects of this cluster other than claims, or is about to
     /// get some. After a move, only the claim tells the nodes which store is the current one.
     public boolean isStoreInUse() {

@@ -260,9 +260,11 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     /// the command is not applied within 10 s.
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return BrokerOnlyPlacement.submit(command, image(), placed -> submitter.submit(SubmittedCommand.at(image(), role, placed)));
+        return BrokerOnlyPlacement.submit(
+                command,
+                image(),
+                placed -> submitter.submit(SubmittedCommand.at(image(), role, placed)));
     }
-
 
     /// Completes when [#image()] includes everything that any node acknowledged before this call.
     /// This costs one log entry, which concurrent callers share.

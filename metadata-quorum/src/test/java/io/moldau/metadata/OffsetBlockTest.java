@@ -91,7 +91,6 @@ class OffsetBlockTest {
         assertThat(state.offsets().groups()).hasSize(expected.isEmpty() ? 0 : 1);
     }
 
-
     /// Bounds the size of a commit of 50 partitions, and the memory that each node allocates to
     /// apply it.
     @Test

@@ -174,8 +174,7 @@ final class DataLossFaults {
 
     void loseData(SimNode node, SimRandom random, SimFault fault) {
         boolean keepsAcknowledgedRecords =
-                cluster.scenario().flushesBeforeAck()
-                        && fault == SimFault.POWER_LOSS;
+                cluster.scenario().flushesBeforeAck() && fault == SimFault.POWER_LOSS;
         if (!node.isAlive()
                 || !(keepsAcknowledgedRecords
                         || cluster.scenario().mayLoseOnlyReplica()

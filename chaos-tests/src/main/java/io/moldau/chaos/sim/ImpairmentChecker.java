@@ -99,7 +99,8 @@ final class ImpairmentChecker {
                 change);
     }
 
-    /// Describes an impairment that remains, or returns null if there is none.     @Nullable String unmetCondition() {
+    /// Describes an impairment that remains, or returns null if there is none.
+    @Nullable String unmetCondition() {
         var image = cluster.metadata().latestImage();
         for (var node : image.nodes().values()) {
             if (node.isImpaired()) {

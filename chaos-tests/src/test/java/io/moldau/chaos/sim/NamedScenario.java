@@ -195,8 +195,7 @@ enum NamedScenario {
     }
 
     private static Shape keepingEpochs(int replicas, int minIsr) {
-        return shape(replicas, minIsr, TRANSACTIONS)
-                .where(NamedScenario::hasMovingCoordinator);
+        return shape(replicas, minIsr, TRANSACTIONS).where(NamedScenario::hasMovingCoordinator);
     }
 
     private static boolean hasMovingCoordinator(Scenario scenario) {

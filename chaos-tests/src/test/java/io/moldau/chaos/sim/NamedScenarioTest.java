@@ -48,7 +48,6 @@ class NamedScenarioTest {
         assertThat(firstFailure(named, mutant)).get().asString().contains(violation);
     }
 
-
     @ParameterizedTest
     @Tag(Tier.FULL)
     @EnumSource(names = {"SERVES_REPLACED_CONNECTIONS", "TRUSTS_OPEN_CONNECTIONS"})

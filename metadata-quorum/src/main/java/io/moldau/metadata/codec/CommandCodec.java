@@ -75,7 +75,9 @@ public final class CommandCodec {
 
     /// Returns the representation of `command` to write to the log.
     public static MetadataCommand forLog(MetadataCommand command) {
-        return command instanceof CommitOffsets commit ? new CommitBlock(commit.toBlock()) : command;
+        return command instanceof CommitOffsets commit
+                ? new CommitBlock(commit.toBlock())
+                : command;
     }
 
     /// Returns true if a cluster at `featureLevel` supports [AlterPartitionBatch].

@@ -90,7 +90,8 @@ public final class BalancerCore {
             }
             case LoadReported(int nodeId, var load) -> reports.onReported(nodeId, load);
             case CommandCompleted() -> isSubmitting = false;
-            case StatusRequested() -> reports.refresh(image, nowMs - settings.reportIntervalMs(), nowMs, effects);
+            case StatusRequested() ->
+                    reports.refresh(image, nowMs - settings.reportIntervalMs(), nowMs, effects);
         }
         return effects;
     }

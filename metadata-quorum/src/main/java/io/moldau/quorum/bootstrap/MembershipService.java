@@ -187,7 +187,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
                             "this node supports feature level %s, but the cluster requires %s: start it with a newer version of Moldau. %s"
                                     .formatted(
                                             supportedLevel,
-                                            Math.max(FeatureLevel.MINIMUM, cluster.members().featureLevel()),
+                                            Math.max(
+                                                    FeatureLevel.MINIMUM,
+                                                    cluster.members().featureLevel()),
                                             MinimumLevel.UPGRADE_STEP)));
         }
         if (supportedLevel < cluster.members().featureLevel()) {

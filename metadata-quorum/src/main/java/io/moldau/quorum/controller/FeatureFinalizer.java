@@ -19,13 +19,14 @@ final class FeatureFinalizer {
     private static final int NONE = -1;
 
     /// How long a new cluster waits for the registration of all members, with which it goes
-    /// straight to its final level. They have just bootstrapped it, so only a failure takes this long.
+    /// straight to its final level. They have just bootstrapped it, so only a failure takes this
+    /// long.
     static final long INITIAL_MEMBERS_TIMEOUT_MS = 20_000;
 
     private final ControllerSettings settings;
     private final ControllerRequestTracker requests;
     private Membership membership = Membership.NONE;
-    
+
     /// The result of [#supportedLevel] at the last tick; 0 before the first.
     private int candidateLevel;
 
@@ -73,7 +74,9 @@ final class FeatureFinalizer {
             return candidateLevel;
         }
         boolean awaitsMembers = image.isNew() && candidateAgeMs < INITIAL_MEMBERS_TIMEOUT_MS;
-        return awaitsMembers || image.nodes().isEmpty() || !MinimumLevel.outdatedNodes(image).isEmpty()
+        return awaitsMembers
+                        || image.nodes().isEmpty()
+                        || !MinimumLevel.outdatedNodes(image).isEmpty()
                 ? NONE
                 : FeatureLevel.MINIMUM;
     }

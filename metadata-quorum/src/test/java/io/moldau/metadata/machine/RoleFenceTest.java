@@ -288,6 +288,4 @@ class RoleFenceTest {
         assertThat(state.image().parts().firstBrokerEpoch()).isZero();
         assertThat(state.image().links().link(LINK).getCutoverId()).isZero();
     }
-
-
 }

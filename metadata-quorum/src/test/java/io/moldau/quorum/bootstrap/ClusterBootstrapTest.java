@@ -233,7 +233,8 @@ class ClusterBootstrapTest {
                         .setDirectoryId(ProtoValues.toProto(Uuid.randomUuid()))
                         .setNodeId(2)
                         .setAddress(MembershipCodec.of(addressOf(server)))
-.setFeatureLevel(FeatureLevel.NEWEST).setReady(true);
+                        .setFeatureLevel(FeatureLevel.NEWEST)
+                        .setReady(true);
 
         // when
         var response =

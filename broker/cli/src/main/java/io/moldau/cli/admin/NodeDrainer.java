@@ -15,8 +15,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.TopicPartition;
 
-/// Moves all replicas off a node. The balancer does that if the cluster has one. In a Kafka cluster,
-/// the reassignments are planned here instead.
+/// Moves all replicas off a node. The balancer does that if the cluster has one. In a Kafka
+/// cluster, the reassignments are planned here instead.
 record NodeDrainer(Admin admin, BalancerClient balancer, CliSession session, ClusterState cluster) {
     private static final int LISTED_PARTITIONS_MAX = 5;
 

@@ -32,7 +32,8 @@ public final class BalancerClient implements AutoCloseable {
         client = new EnvelopeClient(settings);
     }
 
-    /// Returns empty if the cluster has no balancer: it is Kafka, or below the minimum feature level.
+    /// Returns empty if the cluster has no balancer: it is Kafka, or below the minimum feature
+    /// level.
     public Optional<BalancerStatus> findStatus() throws InterruptedException {
         return describe(false);
     }

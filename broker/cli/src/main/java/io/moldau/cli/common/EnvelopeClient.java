@@ -44,9 +44,9 @@ public final class EnvelopeClient implements AutoCloseable {
 
     /// Returns false for Kafka, which closes the connection on an Envelope and logs an error.
     public boolean isMoldau(HostPort broker) throws IOException {
-        return cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME) != null;
+        return cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME)
+                != null;
     }
-
 
     /// Sends a request that needs no permission on a topic.
     public <T> T send(HostPort broker, MessageLite request, Parser<T> response) throws IOException {

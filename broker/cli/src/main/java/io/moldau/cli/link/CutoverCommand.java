@@ -107,8 +107,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
         } else if (result.hasComparison()) {
             ComparisonOutput.print(result.getComparison(), session());
         } else {
-            printStatus(
-                    "There is no comparison report; run 'moldau link verify'.");
+            printStatus("There is no comparison report; run 'moldau link verify'.");
         }
     }
 

@@ -104,7 +104,7 @@ public final class LogDirBalancer implements AutoCloseable {
     }
 
     private boolean isActive(ClusterImage image, BalancerSettings settings) {
-        return  settings.isEnabled(image)
+        return settings.isEnabled(image)
                 && !image.balancer().paused()
                 && !image.balancer().isDraining(replicaManager.nodeId());
     }

@@ -23,7 +23,6 @@ public record BrokerChangeRules(BrokerConfig broker, ClusterImage image) {
                 .or(() -> ClientProtectionRules.changeRejection(broker, resource, after, image));
     }
 
-
     private Optional<String> lockout(ConfigResource resource, Map<String, String> after) {
         return rejectsEveryAddress(broker.proposed(resource, after, image))
                         && !rejectsEveryAddress(

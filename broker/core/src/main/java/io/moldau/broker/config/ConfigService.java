@@ -90,7 +90,8 @@ public final class ConfigService implements ImageListener {
     @SuppressWarnings("ReferenceEquality") // Images share the parts that no command changed.
     private static boolean nodesDiffer(ClusterImage before, ClusterImage after) {
         return (before.nodes() != after.nodes()
-                        && (!before.nodes().keySet().equals(after.nodes().keySet()) || before.isNew() != after.isNew()))
+                        && (!before.nodes().keySet().equals(after.nodes().keySet())
+                                || before.isNew() != after.isNew()))
                 || (before.balancer() != after.balancer()
                         && !before.balancer().drains().equals(after.balancer().drains()));
     }

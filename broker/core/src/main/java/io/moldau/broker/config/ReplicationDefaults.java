@@ -185,7 +185,6 @@ public final class ReplicationDefaults {
                 : backup.configs(resource);
     }
 
-
     /// Returns `overrides` with the `min.insync.replicas` that a topic with them would have, which
     /// can differ from the value in the broker's config.
     public static Map<String, String> withMinIsr(

@@ -10,14 +10,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// The rules for `write.caching` during a rolling upgrade. The last release always caches writes,
-/// so its clusters keep doing that until they are finalized. A new or imported cluster that
-/// is at that level only until a member has registered already syncs.
+/// so its clusters keep doing that until they are finalized. A new or imported cluster that is at
+/// that level only until a member has registered already syncs.
 @NullMarked
 public final class WriteCachingRules {
     private WriteCachingRules() {}
 
     private static boolean awaitsFinalization(ClusterImage image) {
-        return image.featureLevel() == FeatureLevel.DURABLE_WRITES.number() - 1 && !image.isAboutToReach(FeatureLevel.DURABLE_WRITES);
+        return image.featureLevel() == FeatureLevel.DURABLE_WRITES.number() - 1
+                && !image.isAboutToReach(FeatureLevel.DURABLE_WRITES);
     }
 
     /// Returns the static settings that apply unless a node sets them.

@@ -208,8 +208,6 @@ public final class GroupCoordinator implements ImageListener, AutoCloseable {
                 });
     }
 
-
-
     /// Processes a ConsumerGroupHeartbeat. If the member's regular expression must be resolved, the
     /// group serves other requests until the authorizer has decided.
     public CompletableFuture<ConsumerHeartbeatResult> heartbeat(

@@ -43,8 +43,7 @@ public final class StoredRebalances {
 
     private void save(String groupId, RebalanceEvent event) {
         int epoch = coordinator.epochOf(groupId);
-        if (epoch != CoordinatorOwnership.NOT_OWNED
-) {
+        if (epoch != CoordinatorOwnership.NOT_OWNED) {
             var _ = store.submit(new RecordRebalance(groupId, epoch, encode(event)));
         }
     }

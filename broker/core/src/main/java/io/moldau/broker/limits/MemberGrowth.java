@@ -92,19 +92,15 @@ final class MemberGrowth {
         if (topics != null) {
             added +=
                     ownBytes(TopicNames.sorted(topics), memberId, group)
-                            - (member == null
-                                    ? 0
-                                    : ownBytes(member.topics(), memberId, group));
+                            - (member == null ? 0 : ownBytes(member.topics(), memberId, group));
         }
         return Math.max(0, added);
     }
 
     /// Returns 0 for a list that another member has too.
     private static long ownBytes(
-            List<String> topics,
-            String memberId,
-            @Nullable ConsumerGroupImage group) {
- boolean isShared =
+            List<String> topics, String memberId, @Nullable ConsumerGroupImage group) {
+        boolean isShared =
                 group != null
                         && ConsumerGroupImage.isShareable(topics)
                         && group.members().values().stream()

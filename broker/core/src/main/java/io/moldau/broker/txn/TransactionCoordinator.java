@@ -119,8 +119,6 @@ public final class TransactionCoordinator implements ImageListener {
         }
     }
 
-
-
     public boolean isValidTimeout(int timeoutMs) {
         return timeoutMs > 0 && timeoutMs <= limits.get().timeoutMsMax();
     }
@@ -207,7 +205,6 @@ public final class TransactionCoordinator implements ImageListener {
                                                         ? outcome
                                                         : concurrentTransactions()));
     }
-
 
     private static Outcome concurrentTransactions() {
         return new Outcome.Rejected(

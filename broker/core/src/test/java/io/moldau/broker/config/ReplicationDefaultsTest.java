@@ -153,7 +153,6 @@ class ReplicationDefaultsTest {
         assertThat(ReplicationDefaults.minIsr(replicas, image)).isEqualTo(2);
     }
 
-
     /// The entries are those that 0.5.0 stores. Only a chosen value may remain.
     @ParameterizedTest
     @CsvSource({

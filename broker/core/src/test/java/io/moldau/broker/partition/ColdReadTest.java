@@ -95,9 +95,7 @@ class ColdReadTest {
     @Test
     void aReadUncommittedFetchSeesAnOpenTransactionAfterARestart() {
         diskHasRead.complete(null);
-        cluster.apply(
-                new RaiseFeatureLevel(
-                        cluster.image().clusterId(), FeatureLevel.MINIMUM));
+        cluster.apply(new RaiseFeatureLevel(cluster.image().clusterId(), FeatureLevel.MINIMUM));
         cluster.apply(new InitProducerId("open", 60_000, null, 0));
         var producer = cluster.image().transactions().get("open").producer();
         var partition = new PartitionId(cluster.node(1).partition().topicId(), 0);

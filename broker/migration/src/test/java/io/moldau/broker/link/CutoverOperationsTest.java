@@ -111,7 +111,6 @@ class CutoverOperationsTest {
         assertThat(Comparisons.failures(cluster.link.link().getComparison())).isNotEmpty();
     }
 
-
     @Test
     void reversesOnlyPromotedTopics() throws LinkException {
         operations.promote(PromoteRequest.newBuilder().setTopics("orders").setForce(true).build());

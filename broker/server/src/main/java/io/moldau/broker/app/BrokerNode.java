@@ -103,7 +103,8 @@ public final class BrokerNode implements AutoCloseable {
     private volatile boolean isRegistered;
     private volatile boolean isCreatingUsers;
 
-    private BrokerNode(BrokerConfig config, List<UserImage> users, Clock clock, StartOptions options) {
+    private BrokerNode(
+            BrokerConfig config, List<UserImage> users, Clock clock, StartOptions options) {
         this.config = config;
         this.users = users;
         this.options = options;
@@ -273,7 +274,7 @@ public final class BrokerNode implements AutoCloseable {
         membership.link().ifPresent(adminApi::connect);
         registryUrl = registry.map(port -> port.open(security, adminApi));
         monitoring.start(node, admin, adminApi);
-        }
+    }
 
     /// Waits for the [MinimumLevel], starts everything that needs it, and returns when the node
     /// serves clients.
@@ -383,7 +384,9 @@ public final class BrokerNode implements AutoCloseable {
         var replicas = storage.replicaManager();
         var clientRouter =
                 ClientGate.wrap(
-                        MinimumLevelGate.wrap(options.routerDecorator().apply(router, quorum::image), quorum::image),
+                        MinimumLevelGate.wrap(
+                                options.routerDecorator().apply(router, quorum::image),
+                                quorum::image),
                         replicas::hasStaleMetadata,
                         () ->
                                 (isFirstStart && !isRegistered)

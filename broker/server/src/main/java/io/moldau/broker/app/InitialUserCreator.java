@@ -80,8 +80,6 @@ final class InitialUserCreator {
                         .toList());
     }
 
-
-
     private static CompletableFuture<?> create(MetadataQuorum quorum, UserImage user) {
         return quorum.submit(new EnsureUser(user))
                 .whenComplete((outcome, error) -> {

@@ -35,7 +35,7 @@ final class MinimumLevelWait {
                         reached.complete(null);
                     }
                 };
-        quorum.follow(check::accept, (_, image) -> check.accept(image));
+        quorum.follow(check, (_, image) -> check.accept(image));
         var ended = CompletableFuture.anyOf(reached, cancelled).thenApply(_ -> true);
         var logged = "";
         for (int checks = 0; !awaitOneInterval(ended); checks++) {

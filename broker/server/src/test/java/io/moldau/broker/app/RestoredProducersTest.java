@@ -229,7 +229,7 @@ class RestoredProducersTest {
         other.putAll(store);
         nodes.start(2, other);
         nodes.start(1, settings);
-        until(() -> nodes.areReady(1) );
+        until(() -> nodes.areReady(1));
         try (var local = TieredClients.of(nodes.node(1));
                 var source = TieredClients.of(nodes.node(2))) {
             for (var clients : List.of(local, source)) {

@@ -226,10 +226,7 @@ class ReturningNodeTest {
         nodes.stop(3);
         moreLogDirs.add(root.resolve("second-disk"));
         nodes.start(3);
-        await().atMost(TIMEOUT)
-                .until(() ->
-                        isUnfencedAsItself(3)
-);
+        await().atMost(TIMEOUT).until(() -> isUnfencedAsItself(3));
         createTopic(
                 nodes.node(1),
                 new NewTopic("orders", Map.of(0, List.of(3, 2), 1, List.of(3, 2)))

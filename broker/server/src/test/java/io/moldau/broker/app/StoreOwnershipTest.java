@@ -395,8 +395,7 @@ class StoreOwnershipTest {
                         return DataFixture.settings(settings, directory.resolve("data" + id));
                     });
             try (var other = TieredClients.of(nodes.node(1))) {
-                until(() ->
- other.admin().describeCluster().nodes().get().size() == 2);
+                until(() -> other.admin().describeCluster().nodes().get().size() == 2);
                 other.create("orders", List.of(1, 2));
                 other.produce("orders", 0, 15);
                 other.awaitLocalStart("orders", 10);

@@ -143,8 +143,7 @@ class TieredSettingsTest {
                         return DataFixture.settings(settings, directory.resolve("mixed-" + number));
                     });
             var first = cluster.node(1);
-            until(() ->
- !CommonSettings.brokersWithoutStore(first.image()).isEmpty());
+            until(() -> !CommonSettings.brokersWithoutStore(first.image()).isEmpty());
 
             try (var other = TieredClients.of(first)) {
                 assertThatThrownBy(() -> other.create("a", List.of(1)))

@@ -109,8 +109,6 @@ final class UploadPipeline {
         return started;
     }
 
-
-
     /// Starts the next upload of the running attempt if it is due, or ends the attempt.
     void advance() {
         if (attempt == null || isPreparing) {
@@ -256,7 +254,7 @@ final class UploadPipeline {
     /// Completes with false if the segment waits for the rest of the first commit.
     private CompletableFuture<Boolean> commit(PreparedSegment segment, UploadSources.Next next) {
         CommitSegment.Builder command = segment.commit().toBuilder();
-        if (next.skipped() != null ) {
+        if (next.skipped() != null) {
             command.setSkipped(next.skipped());
         }
         // Compaction can leave offsets without records at the end of a local segment.

@@ -38,7 +38,6 @@ public final class CompetingCommitter {
         stopped = true;
     }
 
-
     /// Returns an offset that no other write uses.
     long nextOffset() {
         return ++lastOffset;
@@ -49,10 +48,10 @@ public final class CompetingCommitter {
             return;
         }
         if (random.chance(0.5)) {
-cluster.metadata().submit(command());
-} else {
-fetch();
-}
+            cluster.metadata().submit(command());
+        } else {
+            fetch();
+        }
         cluster.schedule(random.between(20, 150), this::step);
     }
 

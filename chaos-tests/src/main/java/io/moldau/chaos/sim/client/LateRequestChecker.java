@@ -3,8 +3,8 @@ package io.moldau.chaos.sim.client;
 import static io.moldau.chaos.sim.world.InvariantViolation.require;
 
 import io.moldau.chaos.sim.cluster.SimCluster;
-import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.metadata.SimMetadataQuorum.Submission;
+import io.moldau.chaos.sim.world.InvariantViolation;
 import io.moldau.chaos.sim.world.Mark;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CoordinatorPartition;
@@ -26,14 +26,11 @@ final class LateRequestChecker {
     private final TransactionAtomicityChecker atomicityChecker;
     private final TransactionalOffsetChecker offsetChecker;
 
-
-
     private int transaction = -1;
     private @Nullable ProducerEpoch producer;
 
     /// Whether the producer has requested a commit or an abort; null if it has requested neither.
     private @Nullable Boolean requestedCommit;
-
 
     LateRequestChecker(
             String transactionalId,
@@ -109,11 +106,11 @@ final class LateRequestChecker {
                     transactionalId,
                     handledAs,
                     current);
-            throw new InvariantViolation("node %s %s transaction %s of %s with the delayed EndTxn request of an earlier one".formatted(submission.nodeId(), action, transaction, transactionalId));
+            throw new InvariantViolation(
+                    "node %s %s transaction %s of %s with the delayed EndTxn request of an earlier one"
+                            .formatted(submission.nodeId(), action, transaction, transactionalId));
         }
     }
-
-
 
     private void onOffset(long offset, Submission submission, ClusterImage before) {
         if (offsetChecker.transactionOf(offset) == transaction
@@ -131,6 +128,8 @@ final class LateRequestChecker {
                 offset,
                 transaction,
                 transactionalId);
-        throw new InvariantViolation("node %s added the delayed offset %s of an earlier transaction to transaction %s of %s".formatted(submission.nodeId(), offset, transaction, transactionalId));
+        throw new InvariantViolation(
+                "node %s added the delayed offset %s of an earlier transaction to transaction %s of %s"
+                        .formatted(submission.nodeId(), offset, transaction, transactionalId));
     }
 }

@@ -192,7 +192,7 @@ public final class SimTransactionalProducer {
         }
         batchesLeft = 1 + random.below(BATCHES_MAX);
         commitsOffsets = offsetRandom.chance(keepsEpoch ? 0.7 : 0.4);
-        commitsSharedOffsets =  offsetRandom.chance(0.4);
+        commitsSharedOffsets = offsetRandom.chance(0.4);
         sender.scheduleStep(this::send);
     }
 
@@ -264,7 +264,7 @@ public final class SimTransactionalProducer {
     private void onOffsetsSent() {
         if (offsetRandom.chance(0.3)) {
             fetchOffsets(fetched -> {
-                if (hasCurrentEpoch() ) {
+                if (hasCurrentEpoch()) {
                     offsetChecker.onOffsetsFetchedWhileOpen(fetched);
                 }
                 sender.scheduleStep(this::send);
@@ -439,8 +439,7 @@ public final class SimTransactionalProducer {
     }
 
     private boolean mayAbortWithoutResponse() {
-        return keepsEpoch
-                && batchRandom.chance(0.6);
+        return keepsEpoch && batchRandom.chance(0.6);
     }
 
     private void addPartition(String topic, PartitionId partition, Runnable append) {
@@ -558,9 +557,7 @@ public final class SimTransactionalProducer {
                         }
                         case Outcome.Rejected(var error, _) when FATAL.contains(error) -> {
                             require(
-                                    error != Errors.INVALID_TXN_STATE
-                                            || !hasAcknowledgedBatch
-,
+                                    error != Errors.INVALID_TXN_STATE || !hasAcknowledgedBatch,
                                     "%s cannot end its transaction, although a batch was"
                                             + " acknowledged",
                                     transactionalId);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// - At the end of the run, a transaction that was committed or has a visible record lacks none.
 ///
 /// A record may be missing only if it was deleted, alone or with its topic, or if an unclean
-/// election has removed it.  A lost marker changes no outcome.
+/// election has removed it. A lost marker changes no outcome.
 ///
 /// The transactions of a producer that keeps its epoch differ only by the markers between them. A
 /// batch that the leader receives again after it has lost the first copy is therefore exempt.
@@ -110,13 +110,8 @@ public final class TransactionAtomicityChecker {
     }
 
     boolean isDecided(int transaction) {
-        return decisions.containsKey(transaction) ;
+        return decisions.containsKey(transaction);
     }
-
-
-
-
-
 
     /// A leader recognizes a late batch by the producer's state, which it loses with the records.
     private boolean isExempt(Origin batch) {
@@ -186,7 +181,6 @@ public final class TransactionAtomicityChecker {
                         .mayHaveLostCommitOf(batch.logIndex(), batch.producer());
     }
 
-
     /// Called when a `read_committed` consumer has received a record, from any replica.
     public void onVisible(int logIndex, long record) {
         var origin = sent.get(new SentRecord(logIndex, record));
@@ -203,7 +197,7 @@ public final class TransactionAtomicityChecker {
     /// current records.
     void onAborted(int partition, long record) {
         var origin = sent.get(new SentRecord(partition, record));
-        if (!isExempt(origin) ) {
+        if (!isExempt(origin)) {
             readAsAborted.add(origin.transaction());
         }
     }
@@ -222,7 +216,7 @@ public final class TransactionAtomicityChecker {
 
     boolean mayBeCommitted(int transaction) {
         var state = states.get(transaction);
-        return state == State.IN_DOUBT || state == State.COMMITTED ;
+        return state == State.IN_DOUBT || state == State.COMMITTED;
     }
 
     /// Describes a transaction that is open or lacks markers, or returns null if there is none.
@@ -276,8 +270,7 @@ public final class TransactionAtomicityChecker {
                         isPartlyVisible ? "is partially visible" : "was committed",
                         record.value(),
                         record.logIndex());
-                cluster.context()
-                        .mark(reason, isPartlyVisible);
+                cluster.context().mark(reason, isPartlyVisible);
             }
         });
     }

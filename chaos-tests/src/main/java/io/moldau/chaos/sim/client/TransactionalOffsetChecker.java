@@ -34,7 +34,6 @@ final class TransactionalOffsetChecker {
 
     private final Map<Long, Integer> transactionByOffset = new HashMap<>();
 
-
     private long lastOffset = NONE;
     private long committed = NONE;
 
@@ -80,15 +79,13 @@ final class TransactionalOffsetChecker {
         return transactionByOffset.get(offset);
     }
 
-
     /// Returns the lowest offset that a fetch may return from now on.
     long committed() {
         return committed;
     }
 
     void onCommitted(int transaction) {
-        if (transactionByOffset.getOrDefault(lastOffset, -1) == transaction
-) {
+        if (transactionByOffset.getOrDefault(lastOffset, -1) == transaction) {
             committed = lastOffset;
         }
     }

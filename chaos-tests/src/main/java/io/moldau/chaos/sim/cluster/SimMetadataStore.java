@@ -40,7 +40,8 @@ public record SimMetadataStore(
 
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
-        return outcomeOf(reply -> submitter.accept(SubmittedCommand.at(image(), role, command), reply));
+        return outcomeOf(
+                reply -> submitter.accept(SubmittedCommand.at(image(), role, command), reply));
     }
 
     private CompletableFuture<Outcome> outcomeOf(Consumer<Consumer<Outcome>> request) {

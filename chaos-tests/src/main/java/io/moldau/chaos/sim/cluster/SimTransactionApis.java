@@ -415,7 +415,6 @@ public final class SimTransactionApis {
         return shard.schedule(delayMs, onTimeout)::cancel;
     }
 
-
     private CompletableFuture<Appended> append(AppendJob.Item item, AppendOptions options) {
         return new AppendJob(replicaManager.appendScheduler(), List.of(item), options)
                 .start()

@@ -70,7 +70,7 @@ final class SimShareMember implements CoordinatorConnector.Client {
         if (bootstrapNode.isAlive() && group.random().chance(0.3)) {
             metadata = bootstrapNode.image();
         }
-        if ( cluster.scheduler().nowMs() >= nextHeartbeatMs) {
+        if (cluster.scheduler().nowMs() >= nextHeartbeatMs) {
             heartbeat();
         }
         sessions.values().removeIf(SimShareSession::isClosed);

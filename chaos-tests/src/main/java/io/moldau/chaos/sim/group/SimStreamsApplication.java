@@ -84,7 +84,7 @@ final class SimStreamsApplication {
 
     /// Returns whether a node with this image accepts the group's heartbeats.
     static boolean isServed(ClusterImage image) {
-        return  !image.configs(CONFIGS).isEmpty();
+        return !image.configs(CONFIGS).isEmpty();
     }
 
     /// Returns the partitions of the data topic that active tasks read.

@@ -213,7 +213,7 @@ public record Scenario(
 
     private static void addPowerCuts(long seed, Map<SimFault, Long> faultIntervalsMs) {
         var random = new SimRandom(seed, 10_800);
-        if (random.chance(POWER_CUTS_PROBABILITY) ) {
+        if (random.chance(POWER_CUTS_PROBABILITY)) {
             faultIntervalsMs.put(SimFault.POWER_CUT, random.between(400, 1500));
         }
     }
@@ -279,19 +279,14 @@ public record Scenario(
         return IntStream.range(0, transactionalProducers()).anyMatch(this::keepsEpoch);
     }
 
-
-
     /// Returns whether backups are taken and restored; see [BackupScenario].
     public boolean hasBackups() {
         return hasBackups(seed);
     }
 
     private static boolean hasBackups(long seed) {
-        return  new SimRandom(seed, 6055)
-                        .chance(
-                                hasTiering(seed)
-                                        ? TIERED_BACKUPS_PROBABILITY
-                                        : BACKUPS_PROBABILITY);
+        return new SimRandom(seed, 6055)
+                .chance(hasTiering(seed) ? TIERED_BACKUPS_PROBABILITY : BACKUPS_PROBABILITY);
     }
 
     /// Returns the replication factor of `__transaction_state`, or 0 if it does not exist, so that
@@ -326,10 +321,9 @@ public record Scenario(
         return new SimRandom(seed, 21 + group).chance(0.3) && !has(SimFault.RECREATION);
     }
 
-    /// Returns whether a streams group (KIP-1071) runs in addition to the consumer groups.     public boolean hasStreamsGroup() {
-        return groups > 0
-                && !hasTiering()
-                && new SimRandom(seed, 85).chance(0.5);
+    /// Returns whether a streams group (KIP-1071) runs in addition to the consumer groups.
+    public boolean hasStreamsGroup() {
+        return groups > 0 && !hasTiering() && new SimRandom(seed, 85).chance(0.5);
     }
 
     /// Returns whether producers compress their batches, which the nodes' workers then decompress.
@@ -385,7 +379,7 @@ public record Scenario(
 
     /// Returns whether a share group consumes the data topic.
     public boolean hasShareGroup() {
-        return groups > 0  && drawsShareGroup(seed);
+        return groups > 0 && drawsShareGroup(seed);
     }
 
     private static boolean drawsShareGroup(long seed) {
@@ -444,9 +438,10 @@ public record Scenario(
         return allowsUncleanElections() || (has(SimFault.POWER_CUT) && !flushesBeforeAck);
     }
 
-    /// Returns whether the logs sync because that is the default. Other logs that sync have `flush.messages=1`.
+    /// Returns whether the logs sync because that is the default. Other logs that sync have
+    /// `flush.messages=1`.
     public boolean syncsByDefault() {
-        return flushesBeforeAck  && new SimRandom(seed, 12_601).chance(0.8);
+        return flushesBeforeAck && new SimRandom(seed, 12_601).chance(0.8);
     }
 
     /// Returns whether `write.caching` is switched on and off between the power cuts.

@@ -142,7 +142,7 @@ final class AttemptCoordinator {
     /// An impaired broker may not be able to read its file, and must not prevent backups.
     private List<NodeImage> withUnconfirmedKeys(ClusterImage image) {
         return BrokerKeys.brokers(image).stream()
-                .filter(broker ->  !broker.isImpaired())
+                .filter(broker -> !broker.isImpaired())
                 .filter(broker ->
                         BrokerKeys.of(broker.id(), image.backups().state()).getNumber() < number())
                 .toList();

@@ -67,7 +67,7 @@ public final class BackupKeeper {
             activities().forEach(Activity::clearFailure);
             expiring.clear();
             sweepDueMs = Long.MIN_VALUE;
-        } else if (!context.access().isFound() ) {
+        } else if (!context.access().isFound()) {
             // The check of the store reports why.
             activities().forEach(Activity::clearFailure);
         } else if (backups.state().getAdopting()) {

@@ -90,8 +90,7 @@ public final class BackupRunner {
             part.coordinator().tick(image);
         } else if (state.hasAttempt()) {
             failIfOrphaned(image, state);
-        } else if (image.firstLiveBroker() == context.nodeId()
-                && !state.getAdopting()) {
+        } else if (image.firstLiveBroker() == context.nodeId() && !state.getAdopting()) {
             noteFailure(state);
             if (!state.hasRequest()) {
                 schedule(image);

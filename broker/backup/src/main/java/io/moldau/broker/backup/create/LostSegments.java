@@ -22,10 +22,7 @@ final class LostSegments {
     ///
     /// @param lost the gaps of the tiered records, in order
     static @Nullable LogBackup shorten(
-            LogBackup log,
-            List<Gap> lost,
-            long localStartOffset,
-            SegmentReader reader)
+            LogBackup log, List<Gap> lost, long localStartOffset, SegmentReader reader)
             throws IOException {
         for (var gap : lost) {
             if (gap.getEndOffset() <= localStartOffset) {
@@ -36,7 +33,7 @@ final class LostSegments {
             if (isFirst && isLocal) {
                 return log.toBuilder().clearTier().build();
             }
-            if (isFirst ) {
+            if (isFirst) {
                 return log.toBuilder()
                         .clearTier()
                         .setStartOffset(localStartOffset)

@@ -189,11 +189,7 @@ final class NodeUpload {
             var lost = listing.lostSegments(cut.name().topic(), cut.description());
             isNew |= lost.stream().anyMatch(gap -> !known.contains(gap.getKey()));
             var shortened =
-                    LostSegments.shorten(
-                            cut.description(),
-                            lost,
-                            cut.localStartOffset(),
-                            reader);
+                    LostSegments.shorten(cut.description(), lost, cut.localStartOffset(), reader);
             if (shortened != null) {
                 taken.put(cut, shortened);
             }

@@ -26,8 +26,8 @@ final class Selection {
                 !earlier.isEmpty()
                         && earlier.getLast().getGapsList().stream()
                                 .anyMatch(Gaps::isWholePartition);
-        return  image.backups().state().getRequest().getFailures()
-                        >= (hadGap ? FAILURES_BEFORE_MORE_GAPS : FAILURES_BEFORE_GAPS);
+        return image.backups().state().getRequest().getFailures()
+                >= (hadGap ? FAILURES_BEFORE_MORE_GAPS : FAILURES_BEFORE_GAPS);
     }
 
     /// Returns the node that describes the partition in the attempt in progress.

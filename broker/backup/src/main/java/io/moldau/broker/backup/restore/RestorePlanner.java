@@ -105,8 +105,7 @@ public final class RestorePlanner {
         }
         SpaceCheck.ofNodes(context, planned, content.logs(), warnings);
         if (source.getClusterId().equals(planner.image.clusterId())
-                && planner.image.backups().isUnlisted(planned.getSource())
-) {
+                && planner.image.backups().isUnlisted(planned.getSource())) {
             restore.setUnlisted(true);
             if (request.url().isEmpty()) {
                 warnings.add(
@@ -173,7 +172,7 @@ public final class RestorePlanner {
         for (int i = 0; i < content.partitions().size(); i++) {
             var partition =
                     content.partitions().get(i).toBuilder().addAllReplicas(assignment.get(i));
-            if (request.isWholeCluster() ) {
+            if (request.isWholeCluster()) {
                 partition.setPartitionEpoch(
                         ForeignEpochs.partitionEpochContinuing(
                                 source.partitions().get(i), topic.getLeaderEpoch()));
@@ -192,7 +191,6 @@ public final class RestorePlanner {
             }
         }
     }
-
 
     /// @param requested 0 for the replication factor in the backup
     static int replicasOf(TopicImage source, int requested, int brokers) {

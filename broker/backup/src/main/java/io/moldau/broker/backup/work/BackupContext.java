@@ -90,8 +90,8 @@ public record BackupContext(
         return new StoreListing(ownBackups(), image, otherStores, image.backups().corruptKeys());
     }
 
-    /// Asks the verification to compare all backups with the store.
-    /// If the request is lost, the next periodic comparison finds the same.
+    /// Asks the verification to compare all backups with the store. If the request is lost, the
+    /// next periodic comparison finds the same.
     public void requestRecheck() {
         var _ = submit(BackupChange.newBuilder().setRecheck(true));
     }

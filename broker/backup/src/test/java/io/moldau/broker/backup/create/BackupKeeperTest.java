@@ -185,7 +185,8 @@ class BackupKeeperTest {
         @Override
         public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
             commands++;
-            return CompletableFuture.completedFuture(state.apply(SubmittedCommand.at(image(), role, command), 1));
+            return CompletableFuture.completedFuture(
+                    state.apply(SubmittedCommand.at(image(), role, command), 1));
         }
     }
 

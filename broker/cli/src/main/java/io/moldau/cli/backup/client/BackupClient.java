@@ -95,8 +95,8 @@ public final class BackupClient implements AutoCloseable {
 
     private BackupReply sendTo(HostPort broker, BackupCall call) throws IOException {
         if (!client.isMoldau(broker)) {
- throw CliException.failure("%s is not a Moldau node.".formatted(broker));
-}
+            throw CliException.failure("%s is not a Moldau node.".formatted(broker));
+        }
         var topicPermission =
                 "Read on the topic %s, and Create on the new topic or the cluster"
                         .formatted(call.getRestore().getTopic());

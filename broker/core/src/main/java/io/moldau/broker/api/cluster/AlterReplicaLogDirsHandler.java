@@ -56,9 +56,7 @@ public record AlterReplicaLogDirsHandler(
         var accepted = new LinkedHashMap<Uuid, List<Integer>>();
         results.forEach((partition, result) -> {
             var topic = image.topic(partition.topic());
-            if (topic != null
-                    && result.join() == Errors.NONE
-) {
+            if (topic != null && result.join() == Errors.NONE) {
                 accepted.computeIfAbsent(topic.id(), _ -> new ArrayList<>())
                         .add(partition.partition());
             }

@@ -64,7 +64,6 @@ public record ConsumerGroupHeartbeatHandler(
                 .thenApply(ConsumerGroupHeartbeatHandler::response);
     }
 
-
     /// Returns the error message for a request that is invalid regardless of the group's state.
     private static Optional<String> validate(
             short version, ConsumerGroupHeartbeatRequestData request) {

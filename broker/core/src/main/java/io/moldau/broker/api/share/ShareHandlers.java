@@ -22,14 +22,13 @@ public final class ShareHandlers {
             Function<ShareGroupImage, CompletableFuture<List<SharePartitionStatus>>> describer) {
         var store = node.store();
         return List.of(
-                        new ShareGroupHeartbeatHandler(groups),
-                        new ShareGroupDescribeHandler(groups, store),
-                        new ShareFetchHandler(
-                                requests, node.config().getInt(NetworkSettings.FETCH_MAX_BYTES)),
-                        new ShareAcknowledgeHandler(requests),
-                        new DescribeShareGroupOffsetsHandler(groups, store, describer),
-                        new AlterShareGroupOffsetsHandler(groups, store),
-                        new DeleteShareGroupOffsetsHandler(groups, store))
-;
+                new ShareGroupHeartbeatHandler(groups),
+                new ShareGroupDescribeHandler(groups, store),
+                new ShareFetchHandler(
+                        requests, node.config().getInt(NetworkSettings.FETCH_MAX_BYTES)),
+                new ShareAcknowledgeHandler(requests),
+                new DescribeShareGroupOffsetsHandler(groups, store, describer),
+                new AlterShareGroupOffsetsHandler(groups, store),
+                new DeleteShareGroupOffsetsHandler(groups, store));
     }
 }

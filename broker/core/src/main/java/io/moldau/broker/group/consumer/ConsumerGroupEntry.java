@@ -201,8 +201,7 @@ final class ConsumerGroupEntry extends HeartbeatGroupEntry implements ClassicReq
         var saved = context.store().image().consumerGroup(id());
         return saved == null
                 ? 0
-                : saved.topicNamesBytes(
-)
+                : saved.topicNamesBytes()
                         + saved.members().values().stream()
                                 .mapToLong(member ->
                                         HeapSize.of(member.topicRegex())

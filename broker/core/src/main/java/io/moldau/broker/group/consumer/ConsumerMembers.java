@@ -156,8 +156,7 @@ final class ConsumerMembers {
     /// upgraded group already own their partitions, so the first save has all of them.
     Changes beginSave() {
         Predicate<ConsumerMember> keepsTopics =
-                member ->
- member.subscription.names().equals(member.storedTopics);
+                member -> member.subscription.names().equals(member.storedTopics);
         var save =
                 unsaved.beginSave(
                         id -> !members.containsKey(id) || (isNew && members.get(id).isClassic()),

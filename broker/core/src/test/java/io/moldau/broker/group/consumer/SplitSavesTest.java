@@ -22,8 +22,7 @@ class SplitSavesTest {
     }
 
     @Property(tries = 6, seed = "1")
-    void everyCommandFitsAndLeavesEachPartitionOneOwner(
-            @ForAll long seed) {
+    void everyCommandFitsAndLeavesEachPartitionOneOwner(@ForAll long seed) {
         var random = new Random(seed);
         var fixture = ConsumerGroupFixture.stable(24, "first");
         fixture.savesAtOnce = false;
@@ -55,8 +54,7 @@ class SplitSavesTest {
                                 .toList());
     }
 
-    private static void save(
-            ConsumerGroupFixture fixture,  boolean isApplied, boolean isKnown) {
+    private static void save(ConsumerGroupFixture fixture, boolean isApplied, boolean isKnown) {
         var command = fixture.group.beginSave(MetadataCommand.ANY_COORDINATOR);
         var encoded = CommandCodec.encode(command);
         assertThat((long) encoded.getSerializedSize())

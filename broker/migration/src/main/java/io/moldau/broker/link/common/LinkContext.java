@@ -89,7 +89,6 @@ public record LinkContext(
                 .topic(image().configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
     }
 
-
     /// Returns the monotonic time.
     public long nowMs() {
         return TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());

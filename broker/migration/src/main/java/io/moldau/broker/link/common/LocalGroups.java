@@ -99,7 +99,6 @@ public final class LocalGroups {
                         .allMatch(OffsetAndMetadata::isCopied);
     }
 
-
     /// Commits offsets as the link's copies.
     public CompletableFuture<Outcome> commitCopies(
             String id, Map<String, List<PartitionCommit>> byTopic) {

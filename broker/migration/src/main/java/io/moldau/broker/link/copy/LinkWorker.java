@@ -98,7 +98,7 @@ public final class LinkWorker implements Runnable {
             sessions.values().forEach(session -> session.signal.wake());
         }
         updateTasks(image);
-        if (endsReport.isDone() ) {
+        if (endsReport.isDone()) {
             endsReport = submit(promotedEndsIn(image));
         }
         if (tasks.isEmpty()) {

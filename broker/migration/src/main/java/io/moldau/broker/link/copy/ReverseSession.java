@@ -164,9 +164,7 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
 
     private ReverseProducer producerAfter(ProducerState state, PartitionTask task) {
         return new ReverseProducer(
-                state,
-                task.leaderEpoch,
-                context.link.topicConfig(task.name().topic()).compacts());
+                state, task.leaderEpoch, context.link.topicConfig(task.name().topic()).compacts());
     }
 
     /// Compares the part of the source's log that no response has confirmed. Releases the task if

@@ -378,8 +378,7 @@ final class CutoverRun {
 
     private CutoverResult.Builder resultWith(@Nullable Comparison comparison) {
         var result = CutoverResult.newBuilder().setCutoverId(id);
-        return comparison != null                 ? result.setComparison(comparison)
-                : result;
+        return comparison != null ? result.setComparison(comparison) : result;
     }
 
     private void end(EndCutover.Builder command) throws LinkException {

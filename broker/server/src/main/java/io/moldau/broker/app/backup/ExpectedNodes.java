@@ -45,7 +45,9 @@ record ExpectedNodes(int self, List<HostPort> join, int brokersMin) {
             return Optional.of("node " + stopped.get());
         }
         long brokers = running.stream().filter(NodeImage::isBroker).count();
-        return brokers < brokersMin ? Optional.of("brokers: %s of %s are running".formatted(brokers, brokersMin)) : Optional.empty();
+        return brokers < brokersMin
+                ? Optional.of("brokers: %s of %s are running".formatted(brokers, brokersMin))
+                : Optional.empty();
     }
 
     private static boolean isAt(NodeImage node, HostPort address) {

@@ -29,7 +29,7 @@ final class ClaimSchedule {
         boolean isPending =
                 lastSequence > claims.writtenSequence() && lastSequence >= state.getFirstSequence();
         boolean coversBrokers = claims.coversLiveBrokers();
-        if ( !claims.isStoreInUse()
+        if (!claims.isStoreInUse()
                 || state.getMove().getPaused()
                 || (coversBrokers && !isPending && !state.getChanged() && !state.getRecovered())) {
             notDueAtMs = nowMs;

@@ -112,7 +112,7 @@ final class OwnedStore implements ObjectStore {
             message = problem.message();
         } else if (claims.state().hasMove()) {
             message = "The cluster is moving to another store";
-        } else if (finding != null &&  !finding.isOwn()) {
+        } else if (finding != null && !finding.isOwn()) {
             message = ownership.mismatch(finding, claims);
         } else {
             message = "This node has not proved yet that it may %s the store".formatted(verb);

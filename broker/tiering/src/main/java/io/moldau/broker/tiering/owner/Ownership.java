@@ -96,7 +96,9 @@ final class Ownership {
     boolean isFound() {
         var claims = context.claims();
         var finding = locator.last();
-        return finding != null && isCurrent(finding, claims) && (finding.hasClaim() || isSuperseded());
+        return finding != null
+                && isCurrent(finding, claims)
+                && (finding.hasClaim() || isSuperseded());
     }
 
     /// Returns false if the cluster has moved, or has taken a store over, since the listing.
@@ -110,7 +112,8 @@ final class Ownership {
         var finding = locator.last();
         return finding != null
                 && !isSuperseded()
-                && claims.covers(finding.claim(), context.nodeId()) && finding.claim().getSequence() >= sequence;
+                && claims.covers(finding.claim(), context.nodeId())
+                && finding.claim().getSequence() >= sequence;
     }
 
     boolean isSuperseded() {
@@ -127,7 +130,8 @@ final class Ownership {
         if (finding == null || problem != null || claims.state().hasMove()) {
             return false;
         }
-        return claims.covers(finding.claim(), context.nodeId()) && context.nowMs() >= deletableFromMs();
+        return claims.covers(finding.claim(), context.nodeId())
+                && context.nowMs() >= deletableFromMs();
     }
 
     /// Returns the time from which a listing would show the objection of another running cluster.

@@ -66,7 +66,7 @@ final class StoreLocator {
                         .filter(written -> keys.contains(names.of(written)))
                         .findFirst()
                         .orElse(Claim.getDefaultInstance());
-        boolean isFirst =  !after.state().hasWritten();
+        boolean isFirst = !after.state().hasWritten();
         var backups =
                 isFirst || !hasComparedBackups ? names.listBackups(store) : new TreeSet<Long>();
         return new Finding(
@@ -93,8 +93,7 @@ final class StoreLocator {
         var claims = context.claims();
         if (last == null || finding.listedAtMs() >= last.listedAtMs()) {
             last = finding;
-            hasComparedBackups =
-                    finding.hasClaim() && !finding.hasUnknown(claims);
+            hasComparedBackups = finding.hasClaim() && !finding.hasUnknown(claims);
         }
         return last;
     }

@@ -234,9 +234,7 @@ public final class StoreOwner implements StoreAccess {
     public boolean isPreparing() {
         var claims = context.claims();
         return claims.state().getMove().getPaused()
-                || ( !claims.coversLiveBrokers()
-                        && !isBlocked()
-                        && check.failure() == null);
+                || (!claims.coversLiveBrokers() && !isBlocked() && check.failure() == null);
     }
 
     @Override
@@ -260,7 +258,6 @@ public final class StoreOwner implements StoreAccess {
                                 "store",
                                 problem.message(),
                                 problemSinceMs);
-        return Stream.of(found, check.failure(),  mover.failure())
-                .filter(Objects::nonNull);
+        return Stream.of(found, check.failure(), mover.failure()).filter(Objects::nonNull);
     }
 }

@@ -1,0 +1,170 @@
+package io.moldau.broker.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
+
+import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.SettingSources;
+import io.moldau.cli.CommandResult;
+import io.moldau.env.Clock;
+import io.moldau.env.FreePorts;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.FenceNode;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.MetadataCommand.UnfenceNode;
+import io.moldau.metadata.MinimumLevel;
+import io.moldau.metadata.NodeEndpoint;
+import io.moldau.metadata.Outcome;
+import io.moldau.quorum.MetadataQuorum;
+import io.moldau.quorum.common.QuorumConfig;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Node 1 starts in a cluster at level 14, in which node 2 has last registered with that level.
+class MinimumLevelTest {
+    private static final int OLD_LEVEL = 14;
+
+    @TempDir Path directory;
+    private final String address = "127.0.0.1:" + FreePorts.next();
+
+    @Test
+    void servesNoClientsAndNamesTheMissingNode() throws Exception {
+        try (var node = openWithOldNode(false);
+                var client = new ClusterClient(Map.of("bootstrap.servers", address))) {
+            await().atMost(TestNodes.TIMEOUT).until(() -> !node.image().node(1).fenced());
+            var broker = client.anyBroker();
+            var metadata =
+                    new MetadataRequestData()
+                            .setTopics(List.of(new MetadataRequestTopic().setName("orders")))
+                            .setAllowAutoTopicCreation(true);
+
+            client.send(broker, metadata, Short.MAX_VALUE, MetadataResponseData.class);
+
+            assertThat(node.image().topics()).isEmpty();
+            assertThatIOException()
+                    .isThrownBy(() ->
+                            client.send(
+                                    broker,
+                                    new CreateTopicsRequestData(),
+                                    Short.MAX_VALUE,
+                                    CreateTopicsResponseData.class));
+            for (var path : List.of("/readyz", "/api/v1/topics")) {
+                var response = get(node, path);
+                assertThat(response.statusCode()).isEqualTo(503);
+                assertThat(response.body()).contains("this version: 2.", MinimumLevel.UPGRADE_STEP);
+            }
+            assertThat(get(node, "/metrics").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void servesAtTheMinimumLevelOnceTheLostNodeIsRemoved() {
+        try (var node = openWithOldNode(false)) {
+            CommandResult.of("nodes list -b " + address).assertSuccess();
+
+            CommandResult.of("nodes remove 2 --force -b " + address).assertSuccess();
+
+            assertThat(node.awaitServing()).isTrue();
+            assertThat(node.image().featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
+            CommandResult.of("topics create orders -b " + address).assertSuccess();
+        }
+    }
+
+    @Test
+    void staysFencedWhileTheOldNodeIsAliveAndStopsWhileItWaits() {
+        var waiting = new CompletableFuture<String>();
+        CompletableFuture<Boolean> serving;
+        try (var node =
+                openWithOldNode(
+                        true,
+                        InProcessNodes.OPTIONS.withOnWaiting(reason -> {
+                            if (!reason.isEmpty()) {
+                                waiting.complete(reason);
+                            }
+                        }))) {
+            serving = CompletableFuture.supplyAsync(node::awaitServing, Thread.ofVirtual()::start);
+
+            assertThat(waiting.join()).contains(MinimumLevel.UPGRADE_STEP);
+            assertThat(node.image().node(1).fenced()).isTrue();
+        }
+        assertThat(serving.join()).isFalse();
+    }
+
+    private BrokerNode openWithOldNode(boolean isAlive) {
+        return openWithOldNode(isAlive, InProcessNodes.OPTIONS);
+    }
+
+    private BrokerNode openWithOldNode(boolean isAlive, StartOptions options) {
+        var config =
+                BrokerConfig.load(
+                        SettingSources.of(
+                                Map.of(
+                                        "listeners",
+                                        "PLAINTEXT://" + address,
+                                        "log.dir",
+                                        directory.toString(),
+                                        "admin.listen",
+                                        "127.0.0.1:" + FreePorts.next(),
+                                        "cluster.listen",
+                                        "127.0.0.1:" + FreePorts.next(),
+                                        "broker.session.timeout.ms",
+                                        "60000",
+                                        "cluster.upgrade.finalize.after.ms",
+                                        "-1")));
+        try (var quorum = MetadataQuorum.start(QuorumConfig.of(config.quorumDir(), 1))) {
+            commit(quorum, oldRegistration());
+            commit(quorum, oldRegistration()); // A restart, after which the cluster is not new.
+            commit(quorum, new RaiseFeatureLevel(quorum.image().clusterId(), OLD_LEVEL));
+            long epoch = quorum.image().node(2).nodeEpoch();
+            commit(quorum, isAlive ? new UnfenceNode(2, epoch) : new FenceNode(2, epoch));
+        }
+        return BrokerNode.open(config, List.of(), Clock.system(), options);
+    }
+
+    private static RegisterNode oldRegistration() {
+        var endpoint =
+                new NodeEndpoint(
+                        "PLAINTEXT", "127.0.0.1", FreePorts.next(), SecurityProtocol.PLAINTEXT);
+        return new RegisterNode(
+                2,
+                Uuid.randomUuid(),
+                new Uuid(2, 2),
+                List.of(endpoint),
+                null,
+                null,
+                OLD_LEVEL,
+                Long.MAX_VALUE,
+                true);
+    }
+
+    private static void commit(MetadataQuorum quorum, MetadataCommand command) {
+        assertThat(quorum.submit(command).join()).isInstanceOf(Outcome.Accepted.class);
+    }
+
+    private static HttpResponse<String> get(BrokerNode node, String path) throws Exception {
+        try (var http = HttpClient.newHttpClient()) {
+            var uri = URI.create(node.adminUrl().orElseThrow() + path);
+            return http.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
+        }
+    }
+}
