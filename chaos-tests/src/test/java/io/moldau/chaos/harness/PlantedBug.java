@@ -96,13 +96,14 @@ record PlantedBug(
                             List.of()),
                     new PlantedBug(
                             "elects a live replica outside the ISR",
-                            "metadata-quorum/src/main/java/io/moldau/metadata/decision/PartitionChange.java",
-                            "return inSync.getAsInt();",
+                            "metadata-quorum/src/main/java/io/moldau/metadata/decision/Election.java",
+                            "return inSync.isPresent() ? new InSync(inSync.getAsInt()) : null;",
                             """
-                            int first =
-                                    LeaderChoice.leader(replicas, replicas, this::mayLead, health::severity)
-                                            .getAsInt();
-                            return isr.contains(first) ? first : electAsOnlyIsrMember(first);
+                            if (inSync.isEmpty()) {
+                                return null;
+                            }
+                            int first = leastImpaired(replicas).getAsInt();
+                            return isr.contains(first) ? new InSync(first) : new Eligible(first);
                             """,
                             List.of("partition", "pause"),
                             List.of("lost-write", "inconsistent-offsets"),

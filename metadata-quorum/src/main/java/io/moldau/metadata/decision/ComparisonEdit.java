@@ -41,6 +41,12 @@ final class ComparisonEdit {
         return new ComparisonEdit(LogComparison.of(synced, synced));
     }
 
+    ComparisonEdit copy() {
+        var copy = new ComparisonEdit(build());
+        copy.hasWaitEnded = hasWaitEnded;
+        return copy;
+    }
+
     Set<Integer> lastInSync() {
         return lastInSync;
     }

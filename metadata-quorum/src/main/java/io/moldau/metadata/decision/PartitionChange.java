@@ -3,9 +3,9 @@ package io.moldau.metadata.decision;
 import static io.moldau.env.Invariant.check;
 import static io.moldau.metadata.PartitionImage.NO_LEADER;
 
+import io.moldau.env.Invariant;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ForeignEpochs;
-import io.moldau.metadata.Impairment.Cause;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.ReplicaHealth;
@@ -13,7 +13,6 @@ import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.election.LogComparison;
 import io.moldau.metadata.election.LogReport;
 import io.moldau.metadata.election.PossibleLoss;
-import io.moldau.metadata.placement.LeaderChoice;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -29,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes the next state of one partition, like Kafka's `PartitionChangeBuilder`. The caller
 /// first specifies the changes; [#build()] then completes a reassignment that has reached its
-/// target, updates the ELR, elects the leader and removes impaired followers from the ISR.
+/// target, updates the ELR, applies the [Election] and removes impaired followers from the ISR.
 ///
 /// The result always satisfies these invariants: the ISR is a subset of the replicas and contains
 /// no fenced node; the leader, if any, is unfenced and in the ISR; the ISR and the ELR are
-/// disjoint.
+/// disjoint. [#build()] checks the leader and the fenced nodes, and `TransitionChecks` the rest.
 ///
 /// See KIP-966 (eligible leader replicas) and KIP-455 (reassignment).
 public final class PartitionChange {
@@ -244,14 +243,20 @@ public final class PartitionChange {
         if (comparison != null && (bumpLeaderEpoch || !replicas.containsAll(before.replicas()))) {
             comparison.removeReports(); // They belong to one leader epoch.
         }
-        int newLeader = electLeader();
+        var result = elect();
+        apply(result);
+        int newLeader = result.leader();
         check(
                 newLeader == NO_LEADER || isr.contains(newLeader),
                 "leader %s is not in the ISR",
                 newLeader);
+        if (Invariant.TEST_CHECKS) {
+            check(isr.stream().allMatch(rules::live), "the ISR %s has a fenced node", isr);
+        }
         removeImpairedFromIsr(newLeader);
         lastLeader = newLeader == NO_LEADER ? lastKnownLeader() : List.of();
-        var newComparison = buildComparison(newLeader);
+        var newComparison =
+                result instanceof Election.None none ? none.comparison() : remainingCandidates();
         if (newLeader == before.leader()
                 && !bumpLeaderEpoch
                 && Objects.equals(newComparison, before.comparison())
@@ -291,16 +296,10 @@ public final class PartitionChange {
         return Map.copyOf(removals);
     }
 
-    private @Nullable LogComparison buildComparison(int newLeader) {
+    /// Returns the replicas outside the ISR whose logs are compared if the leader fails.
+    private @Nullable LogComparison remainingCandidates() {
         if (comparison == null || !comparesLogs()) {
             return null;
-        }
-        if (newLeader == NO_LEADER) {
-            boolean awaitsOnlyReplica = replicas.size() == 1 && !elr.isEmpty();
-            return awaitsOnlyReplica
-                            || (comparison.lastInSync().isEmpty() && !mayElectUnclean(lastLeader))
-                    ? null
-                    : comparison.build();
         }
         comparison.lastInSync().removeAll(isr);
         if (isr.size() >= effectiveMinIsr()) {
@@ -388,132 +387,46 @@ public final class PartitionChange {
         return Math.min(rules.minIsr(replicas.size() - adding.size()), replicas.size() - uncounted);
     }
 
-    private int electLeader() {
-        boolean leaderRemains = isr.contains(before.leader()) && rules.live(before.leader());
-        if (leaderRemains && (hasNoBetterLeader() || mustKeepLeader())) {
-            return before.leader();
-        }
-        var inSync = LeaderChoice.leader(replicas, isr, this::mayLead, health::severity);
-        int lowestSeverity =
-                inSync.isPresent() ? health.severity(inSync.getAsInt()) : Integer.MAX_VALUE;
-        if (isr.contains(preferred)
-                && mayLead(preferred)
-                && health.severity(preferred) <= lowestSeverity) {
-            return preferred;
-        }
-        if (leaderRemains && health.severity(before.leader()) <= lowestSeverity) {
-            return before.leader();
-        }
-        if (inSync.isPresent()) {
-            return inSync.getAsInt();
+    private Election.Result elect() {
+        var election =
+                new Election(
+                        before,
+                        rules,
+                        health,
+                        isInternal,
+                        replicas,
+                        effectiveMinIsr(),
+                        preferred,
+                        failedNode);
+        var inSync = election.withinIsr(isr);
+        if (inSync != null) {
+            return inSync;
         }
         isr = List.of(); // Only followers in controlled shutdown can remain.
         updateElr();
-        var eligible = LeaderChoice.leader(replicas, elr, this::mayLead, health::severity);
-        if (eligible.isPresent()) {
-            return electAsOnlyIsrMember(eligible.getAsInt());
-        }
-        var last = lastKnownLeader();
-        if (comparesLogs()) {
-            return electByLogs(last);
-        }
-        if (elr.isEmpty() && !last.isEmpty() && mayLead(last.getFirst())) {
-            return electAsOnlyIsrMember(last.getFirst());
-        }
-        var any = LeaderChoice.leader(replicas, replicas, this::mayLead, health::severity);
-        if (any.isPresent() && mayElectUnclean(last)) {
-            elr = List.of(); // Unclean election: its log becomes authoritative.
-            return electAsOnlyIsrMember(any.getAsInt());
-        }
-        boolean noBetterCandidate = elr.isEmpty() || elr.contains(failedNode);
-        return failedNode == before.leader() && rules.live(failedNode) && noBetterCandidate
-                ? electAsOnlyIsrMember(failedNode)
-                : NO_LEADER;
+        boolean isRequested =
+                isUncleanRequested || (comparison != null && comparison.isRequested());
+        return election.outsideIsr(
+                elr, lastKnownLeader(), comparesLogs() ? comparison() : null, isRequested);
     }
 
-    private int electByLogs(List<Integer> last) {
-        var edit = comparison();
-        if (isUncleanRequested) {
-            edit.request();
-        }
-        boolean isUnclean = mayElectUnclean(last);
-        if (failedNode == before.leader() && rules.live(failedNode)) {
-            boolean hasRival =
-                    !elr.contains(failedNode)
-                            && (!elr.isEmpty()
-                                    || edit.lastInSync().stream().anyMatch(id -> id != failedNode));
-            if (!hasRival && !(isUnclean && replicas.stream().anyMatch(this::mayLead))) {
-                return electAsOnlyIsrMember(failedNode);
+    private void apply(Election.Result result) {
+        switch (result) {
+            case Election.Kept _, Election.InSync _ -> {}
+            case Election.Eligible _, Election.LastKnown _ -> restartIsr(result.leader(), elr);
+            case Election.Unclean(int elected) -> restartIsr(elected, List.of());
+            case Election.ByLog(int elected, var successors, var synced, var loss) -> {
+                restartIsr(elected, successors);
+                comparison = ComparisonEdit.ofSynced(synced);
+                possibleLoss = loss;
             }
-            elr = minus(elr, failedNode); // Otherwise the next change would elect it again.
-            edit.lastInSync().add(failedNode);
+            case Election.None none -> elr = none.elr();
         }
-        if (elr.isEmpty() && edit.lastInSync().isEmpty()) {
-            edit.lastInSync().addAll(last);
-        }
-        var best = edit.bestLog(replicas, effectiveMinIsr(), elr, last, rules, isUnclean);
-        var owner =
-                LeaderChoice.leader(
-                        replicas,
-                        best == null ? List.of() : best.owners(),
-                        this::mayLead,
-                        health::severity);
-        if (best == null || owner.isEmpty()) {
-            return NO_LEADER;
-        }
-        boolean isComplete = edit.rulesOutLoss(best, rules, isUnclean);
-        var earlier = possibleLoss;
-        possibleLoss =
-                PossibleLoss.of(
-                        best, before.leaderEpoch() + 1, edit.timestampMs(), isComplete, earlier);
-        if (earlier != null
-                && edit.hasAbandonedLog(owner.getAsInt(), earlier)
-                && rules.supports(FeatureLevel.MISSING_LOGS)) {
-            possibleLoss = possibleLoss.divergingFrom(earlier);
-        }
-        // The other synced replicas succeed the winner if its disk fails before they have rejoined.
-        comparison = isComplete ? ComparisonEdit.ofSynced(edit.synced()) : null;
-        // So does the ELR, unless the election may give up records that its members have.
-        if (!possibleLoss.isRuledOut()) {
-            elr = List.of();
-        }
-        if (rules.supports(FeatureLevel.MISSING_LOGS)) {
-            addToElr(best.owners().stream().filter(edit::hasReportedNoLoss).toList());
-        }
-        return electAsOnlyIsrMember(owner.getAsInt());
     }
 
-    /// The replicas that have the elected log have all committed records until the winner can
-    /// commit. Those that are marked as synced are candidates already.
-    private void addToElr(List<Integer> owners) {
-        var members = new HashSet<>(owners);
-        if (comparison != null) {
-            members.removeAll(comparison.synced());
-        }
-        members.addAll(elr);
-        elr = replicas.stream().filter(members::contains).toList();
-    }
-
-    /// Returns true in the common case, in which the other replicas need not be compared.
-    private boolean hasNoBetterLeader() {
-        return preferred == NO_LEADER && health.severity(before.leader()) == 0;
-    }
-
-    /// Returns true if a new leader epoch would stop writes that succeed now. A replica that does
-    /// not apply metadata keeps replicating only in the epoch that it knows, and
-    /// `min.insync.replicas` may require that replica. Internal topics have no producers, and their
-    /// leaders are coordinators, which must apply metadata.
-    private boolean mustKeepLeader() {
-        int stalled = 0;
-        for (int id : isr) {
-            stalled += health.has(id, Cause.METADATA_STALLED) ? 1 : 0;
-        }
-        return stalled > 0
-                && !isInternal
-                && isr.size() >= effectiveMinIsr()
-                && isr.size() - stalled < effectiveMinIsr()
-                && !health.has(before.leader(), Cause.DISK_STALLED)
-                && !health.has(before.leader(), Cause.DISK_LOW);
+    private void restartIsr(int onlyMember, List<Integer> eligible) {
+        isr = List.of(onlyMember);
+        elr = isr.size() >= effectiveMinIsr() ? List.of() : minus(eligible, onlyMember);
     }
 
     /// Removes the followers that would delay every write, the most impaired first, as long as the
@@ -532,26 +445,6 @@ public final class PartitionChange {
             }
             isr = minus(isr, worst);
         }
-    }
-
-    /// After an import, all nodes start at once. The order in which they are unfenced must not
-    /// decide whether records are lost, so only a requested election skips a better candidate.
-    private boolean mayElectUnclean(List<Integer> last) {
-        return isUncleanRequested
-                || (comparison != null && comparison.isRequested())
-                || (rules.uncleanElections()
-                        && elr.stream().noneMatch(rules.kafkaImport()::isAwaited)
-                        && last.stream().noneMatch(rules.kafkaImport()::isAwaited));
-    }
-
-    private boolean mayLead(int nodeId) {
-        return nodeId != failedNode && rules.eligible(nodeId);
-    }
-
-    private int electAsOnlyIsrMember(int nodeId) {
-        isr = List.of(nodeId);
-        elr = isr.size() >= effectiveMinIsr() ? List.of() : minus(elr, nodeId);
-        return nodeId;
     }
 
     /// Returns the last known leader, unless it has lost its whole log or is no longer a replica.

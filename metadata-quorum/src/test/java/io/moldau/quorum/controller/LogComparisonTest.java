@@ -459,6 +459,34 @@ class LogComparisonTest extends ControllerFixture {
         assertThat(leaderAfter(500)).isEqualTo(3);
     }
 
+    /// A clean election would wait for the missing log.
+    @Test
+    void uncleanElectionsDoNotWaitOnceAllReplicasHaveAnswered() {
+        create(Map.of("min.insync.replicas", "2", "unclean.leader.election.enable", "true"));
+        restart(2, 3, 1);
+        report(2, 0, null);
+        report(3, 5, null);
+        assertThat(partition().leader()).isEqualTo(NO_LEADER);
+
+        reportMissing(1);
+
+        assertThat(partition().leader()).isEqualTo(3);
+    }
+
+    /// Node 3 is online, but does not answer.
+    @Test
+    void aRequestedElectionWaitsFiveSecondsForAnOnlineReplica() {
+        create();
+        fence(1);
+        restart(2, 3);
+        report(2, 10, BEFORE_CUT);
+
+        apply(new ElectLeaders(ElectionType.UNCLEAN, null));
+
+        assertThat(leaderAfter(4_800)).isEqualTo(NO_LEADER);
+        assertThat(leaderAfter(500)).isEqualTo(2);
+    }
+
     @Test
     void aReportEndsWithTheNextCrashOfItsNode() {
         create();
