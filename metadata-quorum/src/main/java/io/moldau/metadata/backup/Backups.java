@@ -126,17 +126,17 @@ public record Backups(PSortedMap<Long, Backup> byNumber, BackupState state) {
 
     /// Returns true if a backup needs any of the log's tiered records from `start` up to `end`.
     public boolean pins(TieredLog log, long start, long end) {
-        int partition = log.getPartition();
-        for (var backup : byNumber.values()) {
-            var pinned = backup.getPinsMap().get(log.getGeneration());
-            if (pinned != null
-                    && partition < pinned.getEndOffsetsCount()
-                    && start < pinned.getEndOffsets(partition)
-                    && end > pinned.getStartOffsets(partition)) {
-                return true;
-            }
-        }
-        return suspendsDeletion();
+        return suspendsDeletion()
+                || byNumber.values().stream().anyMatch(backup -> pins(backup, log, start, end));
+    }
+
+    /// Like [#pins(TieredLog, long, long)], for one backup.
+    public static boolean pins(Backup backup, TieredLog log, long start, long end) {
+        var pinned = backup.getPinsMap().get(log.getGeneration());
+        return pinned != null
+                && log.getPartition() < pinned.getEndOffsetsCount()
+                && start < pinned.getEndOffsets(log.getPartition())
+                && end > pinned.getStartOffsets(log.getPartition());
     }
 
     /// Returns true if this cluster cannot have made, or deleted, a backup that has its ID. That is

@@ -43,7 +43,7 @@ final class OwnedStore implements ObjectStore {
 
     private KeyChecks checks() {
         var image = context.metadata().image();
-        return new KeyChecks(image.clusterId(), image.tieredLogs());
+        return new KeyChecks(image.clusterId(), image.tieredLogs(), image.backups());
     }
 
     private NamedStore writable() throws IOException {
