@@ -49,7 +49,8 @@ public final class TransactionAppender {
     private long stableEndOffset = -1;
 
     /// The leader epoch and the log that were searched for lost markers. A log loses records only
-    /// between two epochs, or when it is opened again after a failure.
+    /// between two epochs, or when it is opened again after a failure, after which the only replica
+    /// of a partition can continue in the same epoch.
     private int restoredLeaderEpoch = -1;
 
     private @Nullable PartitionLog restoredLog;
