@@ -130,6 +130,9 @@ public enum FeatureLevel {
     /// A link records which nodes may still write ACLs or offsets to its source.
     PENDING_SOURCE_WRITES(20),
 
+    /// A cutover completes only if the last report of each partition shows a complete copy.
+    CHECKED_CUTOVERS(20),
+
     /// [TransactionOutcomes], and the spans in the confirmation of markers.
     TRANSACTION_OUTCOMES(20),
 

@@ -238,6 +238,20 @@ public final class LinkDecisions {
                 || !partitionCounts.equals(command.getPartitionCountsMap())) {
             return invalid(image, "The topics changed during the cutover.");
         }
+        if (image.supports(FeatureLevel.CHECKED_CUTOVERS)) {
+            for (var topic : topics) {
+                for (int i = 0; i < partitionCounts.get(topic.getName()); i++) {
+                    // A report may have been applied since the link's controller has checked.
+                    var progress = Links.progressOf(topic, i);
+                    if (progress.getCutoverId() != link.getCutoverId()
+                            || Links.lagOf(progress) > 0) {
+                        return invalid(
+                                image,
+                                "The copy of %s-%s is not complete.".formatted(topic.getName(), i));
+                    }
+                }
+            }
+        }
         if (!link.getCutover().getToSource()) {
             return promote(ended, topics, link.getCutover().getTopicsCount() == 0, image);
         }

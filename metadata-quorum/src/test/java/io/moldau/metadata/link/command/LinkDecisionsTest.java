@@ -40,6 +40,8 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LinkDecisionsTest {
     private static final String ID = Images.id(7).toString();
@@ -139,6 +141,25 @@ class LinkDecisionsTest {
 
         assertThat(completeCutover()).isInstanceOf(Outcome.Rejected.class);
         assertThat(orders().getState()).isEqualTo(State.COPYING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 9, PROMOTED", "1, 8, COPYING", "0, 9, COPYING"})
+    void cutoverPromotesOnlyCopiesThatWereCompleteDuringIt(
+            int cutoverId, long copiedOffset, State expected) {
+        linkOrders();
+        state.apply(new RaiseFeatureLevel("", FeatureLevel.CHECKED_CUTOVERS.number()));
+        beginCutover();
+        var report = ReportProgress.newBuilder();
+        var progress = Progress.newBuilder().setCutoverId(1).setCopiedOffset(9).setEndOffset(9);
+        report.addEntriesBuilder().setTopicId(ID).setPartition(0).setProgress(progress);
+        progress.setCutoverId(cutoverId).setCopiedOffset(copiedOffset);
+        report.addEntriesBuilder().setTopicId(ID).setPartition(1).setProgress(progress);
+        apply(LinkChange.newBuilder().setReportProgress(report));
+
+        completeCutover();
+
+        assertThat(orders().getState()).isEqualTo(expected);
     }
 
     @Test

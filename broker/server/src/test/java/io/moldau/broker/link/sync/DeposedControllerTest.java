@@ -199,6 +199,7 @@ class DeposedControllerTest {
             }
             begin(Cutover.newBuilder().setFenceSource(true));
             fence(current());
+            reportProgress();
             end("");
         });
 
@@ -227,6 +228,7 @@ class DeposedControllerTest {
         deposed.pause(() -> {
             if (hasReturned) {
                 begin(Cutover.newBuilder().setToSource(true));
+                reportProgress();
                 end("");
             }
             source.commit("app", quorum.topic, new OffsetAndMetadata(3));
