@@ -14,7 +14,6 @@ import io.moldau.broker.api.authz.ClientPermissions;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -175,7 +174,7 @@ public final class NodeClient {
                     try {
                         return method.apply(stub).getBody().toByteArray();
                     } catch (StatusRuntimeException failure) {
-                        throw unavailable(nodeId, describe(nodeId, failure.getStatus()));
+                        throw unavailable(nodeId, describe(failure.getStatus()));
                     }
                 },
                 Futures.BACKGROUND_EXECUTOR);
@@ -195,13 +194,10 @@ public final class NodeClient {
                 .orElseThrow(() -> unavailable(nodeId, "is unreachable"));
     }
 
-    private String describe(int nodeId, Status status) {
-        var node = image().node(nodeId);
-        boolean isOlder = node == null || node.featureLevel() < FeatureLevel.NEWEST;
+    private static String describe(Status status) {
         return switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> "did not respond in time";
-            case UNIMPLEMENTED ->
-                    isOlder ? "is starting, or runs a version without this request" : "is starting";
+            case UNIMPLEMENTED -> "is starting";
             case RESOURCE_EXHAUSTED -> "has a response that is too large to send to another node";
             case UNKNOWN -> "failed to handle the request; see its log";
             default -> "is unreachable";
