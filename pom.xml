@@ -11,7 +11,7 @@
     <license><name>Apache-2.0</name></license>
   </licenses>
 
-  <!-- In dependency order. deploy runs the integration tests, and the test kit contains the executable that deploy builds. -->
+  <!-- In dependency order, except that raft-log needs broker/env. deploy runs the integration tests, and the test kit contains the executable that deploy builds. -->
   <modules>
     <module>proto</module>
     <module>raft-log</module>
@@ -75,6 +75,8 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
 
       <dependency><groupId>io.moldau</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-env</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-env</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>metadata-quorum</artifactId><version>${project.version}</version></dependency>

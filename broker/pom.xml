@@ -11,6 +11,7 @@
   <description>A node and the command line</description>
 
   <modules>
+    <module>env</module>
     <module>common</module>
     <module>object-store</module>
     <module>core</module>
@@ -32,6 +33,7 @@
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-env</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
         <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>

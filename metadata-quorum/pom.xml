@@ -73,7 +73,7 @@
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
         <!-- For PropertySeedHook. -->
-        <dependency><groupId>io.moldau</groupId><artifactId>raft-log</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-env</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
-import io.moldau.broker.quota.ManualClock;
 import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
+import io.moldau.env.ManualClock;
 import io.moldau.metadata.MetadataCommand.DeleteGroup;
 import java.util.ArrayList;
 import java.util.List;

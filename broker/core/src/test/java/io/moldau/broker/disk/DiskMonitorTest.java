@@ -2,8 +2,8 @@ package io.moldau.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.quota.ManualClock;
 import io.moldau.env.Disk;
+import io.moldau.env.ManualClock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.moldau.broker.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.quota.ManualClock;
+import io.moldau.env.ManualClock;
 import io.moldau.env.RepetitionLimiter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

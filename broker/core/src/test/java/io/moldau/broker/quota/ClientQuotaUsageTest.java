@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.shard.WorkTime;
+import io.moldau.env.ManualClock;
 import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;

@@ -3,9 +3,9 @@ package io.moldau.broker.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.moldau.broker.quota.ManualClock;
 import io.moldau.env.Clock;
 import io.moldau.env.InvariantError;
+import io.moldau.env.ManualClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
-import io.moldau.broker.quota.ManualClock;
+import io.moldau.env.ManualClock;
 import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;

@@ -2,7 +2,7 @@ package io.moldau.broker.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.quota.ManualClock;
+import io.moldau.env.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.objectstore.StoreException;
-import io.moldau.broker.quota.ManualClock;
 import io.moldau.broker.tiering.owner.NamedStore;
 import io.moldau.broker.tiering.owner.OwnerContext;
 import io.moldau.broker.tiering.owner.StoreOwner;
 import io.moldau.env.Disk;
+import io.moldau.env.ManualClock;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.ChangeBackups;
 import io.moldau.metadata.MetadataCommand.ChangeTiering;

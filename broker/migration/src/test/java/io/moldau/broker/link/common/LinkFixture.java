@@ -7,7 +7,7 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.source.SourceCluster;
-import io.moldau.broker.quota.ManualClock;
+import io.moldau.env.ManualClock;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.Outcome;

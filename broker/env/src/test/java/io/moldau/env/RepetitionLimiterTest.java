@@ -2,7 +2,6 @@ package io.moldau.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.log.LogFixture.ManualClock;
 import io.moldau.testing.Allocations;
 import java.util.ArrayDeque;
 import java.util.Deque;

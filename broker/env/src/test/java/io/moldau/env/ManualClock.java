@@ -1,6 +1,5 @@
-package io.moldau.broker.quota;
+package io.moldau.env;
 
-import io.moldau.env.Clock;
 import java.util.concurrent.TimeUnit;
 
 /// A clock that advances only when a test advances it.

@@ -126,9 +126,9 @@ class ImportRulesTest {
 
     @Test
     void readsOnlyTheMainClassesOfTheModule() throws IOException {
-        assertThat(ClassReferences.ofModule(Checkout.path("raft-log")))
+        assertThat(ClassReferences.ofModule(Checkout.path("broker/env")))
                 .extracting(ClassReferences::name)
-                .contains("io.moldau.log.PartitionLog", "io.moldau.env.Clock")
+                .contains("io.moldau.env.sim.SimDisk", "io.moldau.env.Clock")
                 .noneMatch(name -> name.endsWith("Test") || name.contains(".broker."));
     }
 
