@@ -134,6 +134,10 @@ public record ClientProtection(Set<String> gaps) {
                         .collect(Collectors.toSet()));
     }
 
+    boolean requiresLogin() {
+        return gaps.stream().noneMatch(gap -> kindOf(gap).equals(Kind.AUTHENTICATION.gap));
+    }
+
     /// Returns the gaps that `earlier` did not have, without those that another one includes.
     SortedSet<String> lostSince(ClientProtection earlier) {
         var lost = new TreeSet<>(gaps);

@@ -4,6 +4,7 @@ import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
+import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.NodeReports;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -146,6 +148,25 @@ public final class ClientProtectionRules {
         return image.brokers().isEmpty() && !image.acls().isEmpty()
                 ? Optional.of(ClientProtection.AUTHORIZER_ONLY)
                 : Optional.empty();
+    }
+
+    /// Returns true if every listener of every broker needs a login.
+    static boolean requiresLogin(ClusterImage image) {
+        return !image.brokers().isEmpty()
+                && image.brokers().stream().allMatch(broker -> requiresLogin(broker, image));
+    }
+
+    /// Without a report, it is unknown which TLS listeners require a certificate. They all count,
+    /// so that the records in a backup do not appear less protected than they were.
+    private static boolean requiresLogin(NodeImage broker, ClusterImage image) {
+        var report = reportOf(broker.id(), image);
+        if (report.isPresent()) {
+            return report.get().requiresLogin();
+        }
+        var protocols = broker.endpoints().stream().map(NodeEndpoint::securityProtocol).toList();
+        return !protocols.contains(SecurityProtocol.PLAINTEXT)
+                && (!protocols.contains(SecurityProtocol.SSL)
+                        || CommonSettings.requiresCertificate(broker.id(), image));
     }
 
     private static ClientProtection protectionOf(NodeImage broker, ClusterImage image) {

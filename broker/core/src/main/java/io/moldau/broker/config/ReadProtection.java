@@ -18,7 +18,6 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,7 @@ public record ReadProtection(boolean requiresLogin, @Nullable Acls acls, boolean
     /// Returns the protection of the cluster in which this node runs.
     public static ReadProtection of(ClusterImage image, BrokerConfig config) {
         return new ReadProtection(
-                requiresLogin(image),
+                ClientProtectionRules.requiresLogin(image),
                 config.hasAuthorizer() ? image.acls() : null,
                 config.getBoolean(AccessSettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND));
     }
@@ -47,23 +46,9 @@ public record ReadProtection(boolean requiresLogin, @Nullable Acls acls, boolean
     /// Returns the protection that the nodes had reported in the metadata of a backup.
     public static ReadProtection reportedIn(ClusterImage image, boolean allowsIfNoAcl) {
         return new ReadProtection(
-                requiresLogin(image),
+                ClientProtectionRules.requiresLogin(image),
                 CommonSettings.anyNodeHasAuthorizer(image) ? image.acls() : null,
                 allowsIfNoAcl);
-    }
-
-    private static boolean requiresLogin(ClusterImage image) {
-        for (var node : image.brokers()) {
-            for (var endpoint : node.endpoints()) {
-                var protocol = endpoint.securityProtocol();
-                if (protocol == SecurityProtocol.PLAINTEXT
-                        || (protocol == SecurityProtocol.SSL
-                                && !CommonSettings.requiresCertificate(node.id(), image))) {
-                    return false;
-                }
-            }
-        }
-        return !image.brokers().isEmpty();
     }
 
     /// Describes a client that may read one of the topics in this cluster, but not in the

@@ -3,7 +3,9 @@ package io.moldau.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.NodeEndpoint;
 import io.moldau.metadata.machine.MetadataMachine;
@@ -14,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The image has only what 0.5.0 stores, because its feature level is never raised.
+/// Unless a test raises the feature level, the image has only what 0.5.0 stores.
 class ClientProtectionRulesTest {
     private static final String ACLS =
             " authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -106,6 +108,20 @@ class ClientProtectionRulesTest {
 
         assertThat(lost(open, open + anonymous)).containsExactly("anonymous-acls");
         assertThat(lost(SECURED, SECURED + anonymous)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"required, true", "none, false"})
+    void recordsNeedALoginOnlyIfEveryTlsListenerRequiresACertificate(
+            String second, boolean expected) {
+        var pairs =
+                "listeners=A://:1,B://:2 listener.security.protocol.map=A:SSL,B:SSL inter.broker.listener.name=A listener.name.a.ssl.client.auth=required listener.name.b.ssl.client.auth="
+                        + second;
+        register(1, pairs);
+        apply(new RaiseFeatureLevel(image.clusterId(), FeatureLevel.NEWEST));
+        apply(ClientProtectionRules.reportCommand(config(1, pairs), image).orElseThrow());
+
+        assertThat(ReadProtection.of(image, config(1, pairs)).requiresLogin()).isEqualTo(expected);
     }
 
     private static Iterable<String> lost(String before, String after) {
