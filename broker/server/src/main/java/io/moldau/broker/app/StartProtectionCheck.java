@@ -4,6 +4,7 @@ import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ClientProtectionRules;
+import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.broker.internode.PeerProtectionHistory;
 import io.moldau.broker.kafkaimport.ImportedProtection;
 import io.moldau.metadata.ClusterImage;
@@ -12,11 +13,15 @@ import io.moldau.quorum.ratis.QuorumIdentity;
 import io.moldau.quorum.ratis.StoredMetadata;
 import java.io.IOException;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Stops a start at which clients would get access that they did not have. See
 /// [ClientProtectionRules].
 @NullMarked
 public final class StartProtectionCheck {
+    private static final Logger LOGGER = LoggerFactory.getLogger(StartProtectionCheck.class);
+
     private StartProtectionCheck() {}
 
     /// Must run before the node opens a log, binds a listener, reports its settings or registers.
@@ -24,6 +29,16 @@ public final class StartProtectionCheck {
     /// @param started the static config, with the node's id
     /// @throws StartupException if the node must not start
     static void run(BrokerConfig started, ClusterImage image) {
+        check(started, image);
+        var removed = started.getList(AccessSettings.CLIENT_PROTECTION_REMOVE);
+        if (!removed.isEmpty()) {
+            LOGGER.atWarn()
+                    .addKeyValue("protection", String.join(",", removed))
+                    .log("starting without the protection that client.protection.remove names");
+        }
+    }
+
+    private static void check(BrokerConfig started, ClusterImage image) {
         try {
             var imported = ImportedProtection.read(started.quorumDir()).orElse(null);
             var rejection = ClientProtectionRules.startRejection(started, image, imported);
@@ -56,9 +71,9 @@ public final class StartProtectionCheck {
                     QuorumIdentity.find(config.quorumDir())
                             .filter(found -> found.clusterId() != null);
             if (identity.isEmpty()) {
-                run(config, ClusterImage.empty());
+                check(config, ClusterImage.empty());
             } else {
-                run(
+                check(
                         config.withNodeId(identity.get().nodeId()),
                         StoredMetadata.read(config.quorumDir(), identity.get()).image());
             }

@@ -13,6 +13,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +63,10 @@ class MissingProtectionTest {
         nodes.start(id, settings);
     }
 
+    private List<String> removalWarnings(String pairs) {
+        return CapturedLog.linesWith("starting without the protection", () -> restart(pairs));
+    }
+
     private void assertNeedsRemoval(Runnable start, String names) {
         assertThatThrownBy(start::run)
                 .isInstanceOf(StartupException.class)
@@ -77,8 +82,11 @@ class MissingProtectionTest {
                 () -> StartProtectionCheck.runOffline(InProcessNodes.config(settings("alone", ""))),
                 "authentication,authorizer");
         assertNeedsRemoval(() -> restart(REMOVE + "authorizer"), "authentication,authorizer");
-        restart(REMOVE + "authentication,authorizer");
-        restart("");
+        assertThat(removalWarnings(REMOVE + "authentication,authorizer"))
+                .singleElement()
+                .asString()
+                .contains("authentication,authorizer");
+        assertThat(removalWarnings("")).isEmpty();
 
         assertThatThrownBy(() -> restart(SASL + REMOVE + "authentication"))
                 .hasMessageContaining("client.protection.remove has authentication");
