@@ -82,6 +82,9 @@
       <dependency><groupId>io.moldau</groupId><artifactId>metadata-quorum</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-object-store</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-base</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-security</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-groups</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-records</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-admin-api</artifactId><version>${project.version}</version></dependency>
@@ -94,6 +97,9 @@
       <dependency><groupId>io.moldau</groupId><artifactId>broker-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-base</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-security</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>io.moldau</groupId><artifactId>broker-groups</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><version>${project.version}</version><type>test-jar</type></dependency>

@@ -14,6 +14,9 @@
     <module>env</module>
     <module>common</module>
     <module>object-store</module>
+    <module>base</module>
+    <module>security</module>
+    <module>groups</module>
     <module>core</module>
     <module>admin-api</module>
     <module>records</module>

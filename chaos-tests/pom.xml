@@ -57,7 +57,9 @@
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
-        <!-- Shared test support, such as the Kerberos realm. -->
+        <!-- Shared test support, such as the Kerberos realm and the list of Kafka's settings. -->
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><type>test-jar</type><scope>test</scope></dependency>

@@ -416,6 +416,8 @@
       <dependencies>
         <dependency><groupId>io.moldau</groupId><artifactId>chaos-tests</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <!-- The dependencies of those tests. -->
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-server</artifactId><type>test-jar</type><scope>test</scope></dependency>

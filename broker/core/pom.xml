@@ -7,14 +7,12 @@
     <version>0.5.0</version>
   </parent>
   <artifactId>broker-core</artifactId>
-  <description>The broker: listeners, request handlers, partitions, replication, coordinators and settings</description>
+  <description>The broker: listeners, request handlers, partitions, replication and transactions</description>
 
   <dependencies>
-    <dependency><groupId>io.moldau</groupId><artifactId>broker-common</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-security</artifactId></dependency>
+    <dependency><groupId>io.moldau</groupId><artifactId>broker-groups</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-x86_64</classifier></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier></dependency>
     <dependency><groupId>io.opentelemetry.proto</groupId><artifactId>opentelemetry-proto</artifactId></dependency>
   </dependencies>
 
@@ -27,4 +25,16 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Inactive in the quick build, which has no tests. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>!quick</name></property></activation>
+      <dependencies>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-groups</artifactId><type>test-jar</type><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

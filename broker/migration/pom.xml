@@ -26,7 +26,7 @@
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-groups</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -35,6 +35,10 @@
       <id>tests</id>
       <activation><property><name>!quick</name></property></activation>
       <dependencies>
+        <!-- For the list of Kafka's settings. -->
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-security</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.moldau</groupId><artifactId>broker-groups</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-core</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>

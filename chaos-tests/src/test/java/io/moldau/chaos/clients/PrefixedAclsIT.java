@@ -3,9 +3,9 @@ package io.moldau.chaos.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.api.security.TestUsers;
 import io.moldau.broker.app.BrokerNode;
 import io.moldau.broker.app.InProcessNodes;
-import io.moldau.broker.security.TestUsers;
 import io.moldau.chaos.tools.KafkaTools;
 import io.moldau.chaos.tools.KafkaTools.Result;
 import io.moldau.testing.Prerequisites;

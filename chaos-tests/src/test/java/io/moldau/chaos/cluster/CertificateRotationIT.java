@@ -3,7 +3,7 @@ package io.moldau.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.security.TestUsers;
+import io.moldau.broker.api.security.TestUsers;
 import io.moldau.chaos.load.DeliveryChecker;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.broker.security.TestUsers;
+import io.moldau.broker.api.security.TestUsers;
 import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;

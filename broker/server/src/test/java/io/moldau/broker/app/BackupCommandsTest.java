@@ -4,11 +4,11 @@ import static io.moldau.broker.app.TieredClients.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.api.security.TestUsers;
 import io.moldau.broker.app.backup.RestoreOptions;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.broker.backup.format.BackupSelector;
 import io.moldau.broker.backup.restore.RestoreChoices;
-import io.moldau.broker.security.TestUsers;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;

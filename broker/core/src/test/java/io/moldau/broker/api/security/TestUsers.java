@@ -1,10 +1,9 @@
-package io.moldau.broker.security;
+package io.moldau.broker.api.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
 import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_512;
 
-import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.metadata.UserImage;
 import java.util.Map;
 

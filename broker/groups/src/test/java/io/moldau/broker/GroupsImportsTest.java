@@ -1,0 +1,12 @@
+package io.moldau.broker;
+
+import io.moldau.testing.ImportRules;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class GroupsImportsTest {
+    @Test
+    void classesFollowTheImportRules() throws IOException {
+        ImportRules.check("broker/groups");
+    }
+}
