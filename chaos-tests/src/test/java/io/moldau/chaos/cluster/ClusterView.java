@@ -53,6 +53,12 @@ public final class ClusterView implements AutoCloseable {
         get(admin.updateFeatures(Map.of(FEATURE, update), new UpdateFeaturesOptions()).all());
     }
 
+    /// Returns the finalized feature level.
+    public int featureLevel() {
+        var finalized = get(admin.describeFeatures().featureMetadata()).finalizedFeatures();
+        return finalized.get(FEATURE).maxVersionLevel();
+    }
+
     public List<TopicPartitionInfo> partitions(String topic) {
         return description(topic).partitions();
     }
