@@ -63,7 +63,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # The full tier builds earlier releases from their commits.
+          # The full tier builds the last release from its commit.
           fetch-depth: ${{ matrix.part == 'default' && '1' || '0' }}
       - uses: ./.github/actions/set-up
       - uses: mamba-org/setup-micromamba@v2

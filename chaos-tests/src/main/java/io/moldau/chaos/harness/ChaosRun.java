@@ -38,7 +38,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// One fault injection run, from starting the cluster to writing the report.
@@ -67,7 +66,6 @@ public final class ChaosRun {
     private final List<String> problems = new ArrayList<>();
     private final IsrRecoveryTimes recoveries = new IsrRecoveryTimes();
     private final List<FaultSpan> outages = new ArrayList<>();
-    private final UpgradeTimes upgradeTimes = new UpgradeTimes();
     private volatile boolean stopRequested;
     private volatile FaultContext faultContext;
     private int plannedFaults;
@@ -240,13 +238,7 @@ public final class ChaosRun {
                                         earlier,
                                         config.executable(),
                                         monitor,
-                                        progress::print,
-                                        (id, isEarlier) ->
-                                                upgradeTimes.replaced(
-                                                        id, isEarlier, clock.nanos())));
-        if (upgrade.isPresent()) {
-            upgradeTimes.startEarlier(nodes.ids());
-        }
+                                        progress::print));
         long firstNanos = clock.nanos();
         while (clock.nanos() - firstNanos < config.duration().toNanos() && !stopRequested) {
             // The timeouts and voters of another cluster are unknown, and an earlier version may
@@ -350,15 +342,7 @@ public final class ChaosRun {
     private void checkIdleFetches(IdleFetchProbe fetches, ProgressReporter progress) {
         progress.print("%s fetches of an idle topic had a response".formatted(fetches.responses()));
         var checker = new DeadlineChecker(progress.spans());
-        var byEarlierVersion =
-                fetches.lateResponses().stream()
-                        .collect(
-                                Collectors.partitioningBy(late ->
-                                        upgradeTimes.hadEarlierVersion(
-                                                late.node(), late.fromNanos())));
-        checker.checkFetches(byEarlierVersion.get(true))
-                .forEach(message -> progress.print("fault of the earlier version: " + message));
-        checker.checkFetches(byEarlierVersion.get(false))
+        checker.checkFetches(fetches.lateResponses())
                 .forEach(message -> reportProblem(progress, message));
     }
 

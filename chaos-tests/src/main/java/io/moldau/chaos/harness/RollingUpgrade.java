@@ -33,15 +33,8 @@ final class RollingUpgrade {
     private final Path executable;
     private final ClusterMonitor monitor;
     private final Consumer<String> progress;
-    private final Listener listener;
     private int restarts;
     private boolean isFinalized;
-
-    @FunctionalInterface
-    interface Listener {
-        /// Called while the node is stopped.
-        void onReplaced(int node, boolean isEarlierVersion);
-    }
 
     /// @param executable the executable of the new version
     RollingUpgrade(
@@ -49,14 +42,12 @@ final class RollingUpgrade {
             Path earlierExecutable,
             Path executable,
             ClusterMonitor monitor,
-            Consumer<String> progress,
-            Listener listener) {
+            Consumer<String> progress) {
         this.cluster = cluster;
         this.earlierExecutable = earlierExecutable;
         this.executable = executable;
         this.monitor = monitor;
         this.progress = progress;
-        this.listener = listener;
     }
 
     /// Performs the steps that are due. A finalization that fails is repeated by the next call.
@@ -82,7 +73,6 @@ final class RollingUpgrade {
     private void restart(int id, boolean isRollback) throws InterruptedException {
         cluster.stop(id);
         cluster.replaceExecutable(id, isRollback ? earlierExecutable : executable);
-        listener.onReplaced(id, isRollback);
         cluster.start(id);
         if (!monitor.awaitInSync(IN_SYNC_TIMEOUT)) {
             throw new IllegalStateException("node %s is not in sync".formatted(id));

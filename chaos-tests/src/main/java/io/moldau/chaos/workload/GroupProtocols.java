@@ -6,8 +6,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InterruptException;
 import org.jspecify.annotations.NullMarked;
 
-/// Finds out which group protocols a cluster supports. An external cluster or an earlier release
-/// may have only the classic one.
+/// Finds out which group protocols a cluster supports. An external cluster may have only the
+/// classic one.
 @NullMarked
 final class GroupProtocols {
     /// A new cluster enables its features shortly after its start.

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.app.InProcessNodes;
-import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
-import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.env.Clock;
@@ -216,29 +213,5 @@ class ClusterCheckIT {
                         """
                                 .formatted(LOGIN, user));
         connection = "-b %s --command-config %s".formatted(address(nodes, 1), file);
-    }
-
-    @Test
-    void namesTheNodesOfAnEarlierVersion() throws Exception {
-        var version = ReleasedVersion.install("cluster-check", Release.LEVEL_10);
-        version.select(Version.RELEASED);
-        try (var cluster = version.cluster(3)) {
-            cluster.start();
-            connection = "-b " + cluster.bootstrap();
-            awaitCheck("", ExitStatus.UNCHECKED, "unchecked 15 checks - No running broker has a");
-
-            version.select(Version.CURRENT);
-            cluster.node(3).close();
-            cluster.node(3).launch();
-            cluster.node(3).awaitServing();
-
-            awaitCheck(
-                    "",
-                    ExitStatus.NOT_READY,
-                    "unchecked 9 checks 1 Node 1 .*version",
-                    "unchecked 9 checks 2 Node 2 .*version",
-                    "warning client-ports 3 ",
-                    "ok voters");
-        }
     }
 }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.env.Disk;
@@ -39,7 +38,7 @@ class JoinDuringUpgradeIT {
     @Test
     void losesNoRecord() throws Exception {
         // given
-        var versions = ReleasedVersion.install("join-during-upgrade", Release.LEVEL_10);
+        var versions = ReleasedVersion.install("join-during-upgrade");
         versions.select(Version.RELEASED);
         var nodes = versions.cluster(3);
         try (var cluster = ReplicatedTopicCluster.start(nodes, PARTITIONS)) {

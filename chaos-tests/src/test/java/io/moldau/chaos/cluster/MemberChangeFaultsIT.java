@@ -5,42 +5,30 @@ import static io.moldau.chaos.cluster.PartitionableCluster.idsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
-import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.cli.CommandResult;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
-/// Faults during changes of the voters. Each test runs with the current version, and with version
-/// 0.3.0, which must show the fault and then recover from it through the upgrade.
+/// Faults during changes of the voters.
 @Tag(Tier.FULL)
 class MemberChangeFaultsIT {
     /// Several times as long as an election.
     private static final Duration OBSERVATION = Duration.ofSeconds(12);
 
     private final AtomicInteger topics = new AtomicInteger();
-    private ReleasedVersion versions;
     private PartitionableCluster cluster;
 
-    private void start(String name, Version version, int size, String... overrides)
-            throws IOException {
-        var directory = "member-change-%s-%s".formatted(name, version);
-        versions = ReleasedVersion.install(directory, Release.LEVEL_10);
-        versions.select(version);
-        cluster = new PartitionableCluster(directory, versions.executable(), size, overrides);
+    private void start(String name, int size, String... overrides) {
+        cluster = new PartitionableCluster("member-change-" + name, size, overrides);
     }
 
     @AfterEach
@@ -48,12 +36,10 @@ class MemberChangeFaultsIT {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aFormerControllerLearnsOfTheVotersThatWereAddedWithoutIt(Version version)
-            throws IOException {
+    @Test
+    void aFormerControllerLearnsOfTheVotersThatWereAddedWithoutIt() {
         // given
-        start("truncation", version, 5);
+        start("truncation", 5);
         var before = threeVotersOfFive();
         int former = before.leaderId();
         int other = followerOf(before);
@@ -77,23 +63,7 @@ class MemberChangeFaultsIT {
             await().atMost(TIMEOUT).until(() -> cluster.createTopic(after.leaderId(), "majority"));
 
             // then
-            if (version == Version.CURRENT) {
-                assertNoWrite(former);
-            } else {
-                awaitWrite(former);
-                pass(OBSERVATION); // A node stores every five seconds what it has committed.
-            }
-        }
-        if (version == Version.RELEASED) {
-            // The majority is kept only if it elects no leader in the term of the other side.
-            upgrade(List.of(former, ally, after.leaderId()));
-            await().atMost(TIMEOUT)
-                    .until(() ->
-                            cluster.node(after.leaderId()).logText().contains("This node rejects"));
-            cluster.idsExcept(former, ally, after.leaderId())
-                    .forEach(id -> cluster.node(id).launch());
-            rejoinWhenTold(former);
-            rejoinWhenTold(ally);
+            assertNoWrite(former);
         }
         cluster.idsExcept().forEach(this::awaitWrite);
         assertThat(CommandResult.of("topics list -b " + cluster.node(former).bootstrap()).text())
@@ -101,11 +71,10 @@ class MemberChangeFaultsIT {
         cluster.awaitMembers(former, 5, 0);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void anObserverIsCutOffJustBeforeItReplacesAVoter(Version version) throws IOException {
+    @Test
+    void anObserverIsCutOffJustBeforeItReplacesAVoter() {
         // given
-        start("replacement", version, 4, "quorum.voter.replace.after.ms=10000");
+        start("replacement", 4, "quorum.voter.replace.after.ms=10000");
         var quorum = cluster.awaitMembers(1, 3, 1);
         int killed = followerOf(quorum);
         cluster.node(killed).kill();
@@ -117,14 +86,13 @@ class MemberChangeFaultsIT {
         }
 
         // then
-        assertServes(version, cluster.idsExcept(killed));
+        cluster.idsExcept(killed).forEach(this::awaitWrite);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void anOperatorPromotesANodeThatWasJustKilled(Version version) throws IOException {
+    @Test
+    void anOperatorPromotesANodeThatWasJustKilled() {
         // given
-        start("promotion", version, 2);
+        start("promotion", 2);
         var initial = cluster.awaitMembers(1, 2, 0);
         initial.voters().stream()
                 .filter(voter -> voter.replicaId() != initial.leaderId())
@@ -139,20 +107,15 @@ class MemberChangeFaultsIT {
 
         // then
         assertThat(isPromoted).isFalse();
-        if (version == Version.CURRENT) {
-            assertThat(write(quorum.leaderId())).isTrue();
-        } else {
-            pass(OBSERVATION); // Until the controller has given up.
-        }
+        assertThat(write(quorum.leaderId())).isTrue();
         cluster.node(observer).launch();
-        assertServes(version, cluster.idsExcept());
+        cluster.idsExcept().forEach(this::awaitWrite);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aVoterThatHasMissedTwoPromotionsVotesForTheNewVoters(Version version) throws IOException {
+    @Test
+    void aVoterThatHasMissedTwoPromotionsVotesForTheNewVoters() {
         // given
-        start("missed", version, 5);
+        start("missed", 5);
         var quorum = threeVotersOfFive();
         int absent = followerOf(quorum);
         cluster.node(absent).kill();
@@ -168,14 +131,13 @@ class MemberChangeFaultsIT {
 
         // then
         running.add(absent);
-        assertServes(version, running);
+        running.forEach(this::awaitWrite);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aReplacedVoterReturnsWithTheOnlyReplica(Version version) throws IOException {
+    @Test
+    void aReplacedVoterReturnsWithTheOnlyReplica() {
         // given
-        start("return", version, 4, "quorum.voter.replace.after.ms=3000");
+        start("return", 4, "quorum.voter.replace.after.ms=3000");
         var quorum = cluster.awaitMembers(1, 3, 1);
         int absent = followerOf(quorum);
         var node = cluster.node(absent);
@@ -188,26 +150,12 @@ class MemberChangeFaultsIT {
 
         // when
         node.launch();
-        if (version == Version.RELEASED) {
-            await().atMost(TIMEOUT).until(() -> !node.isAlive());
-            assertThat(node.logText()).contains("no longer a member");
-            upgrade(cluster.idsExcept());
-        }
 
         // then
         awaitWrite(absent);
         assertThat(CommandResult.of("consume only -e -b " + node.bootstrap()).text())
                 .contains("kept");
         assertThat(idsOf(cluster.awaitMembers(absent, 3, 1).observers())).containsExactly(absent);
-    }
-
-    private void rejoinWhenTold(int id) {
-        var node = cluster.node(id);
-        await("the stop of node " + id).atMost(TIMEOUT).until(() -> !node.isAlive());
-        assertThat(node.logText()).contains("has diverged", "moldau recover", "--rejoin");
-        var recovered = CommandResult.of("recover --rejoin --yes --data " + node.data());
-        assertThat(recovered.status()).as(recovered.text()).isZero();
-        node.launch();
     }
 
     /// Demotes two voters, which the controller then leaves alone.
@@ -226,19 +174,6 @@ class MemberChangeFaultsIT {
                 .filter(id -> id != quorum.leaderId())
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private void assertServes(Version version, List<Integer> running) throws IOException {
-        if (version == Version.RELEASED) {
-            assertNoWrite(running.getFirst());
-            upgrade(running);
-        }
-        running.forEach(this::awaitWrite);
-    }
-
-    private void upgrade(List<Integer> running) throws IOException {
-        versions.select(Version.CURRENT);
-        cluster.restart(running);
     }
 
     private boolean write(int via) {

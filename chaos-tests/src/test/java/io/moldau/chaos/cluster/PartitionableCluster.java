@@ -14,9 +14,7 @@ import io.moldau.env.HostPort;
 import io.moldau.testing.Prerequisites;
 import io.moldau.testing.TestClients;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +42,7 @@ final class PartitionableCluster implements AutoCloseable {
     private final List<Integer> ids;
 
     /// Starts the nodes.
-    PartitionableCluster(String name, Path executable, int size, String... overrides) {
+    PartitionableCluster(String name, int size, String... overrides) {
         Prerequisites.requireLoopback("127.77.1.2");
         var home =
                 AcceptanceSupport.cleanDirectory(AcceptanceSupport.workDirectory().resolve(name));
@@ -57,7 +55,7 @@ final class PartitionableCluster implements AutoCloseable {
                                                 id -> id, _ -> AcceptanceSupport.freePort())));
         processes =
                 new ClusterProcess(
-                        executable,
+                        AcceptanceSupport.executable(),
                         home,
                         size,
                         id ->
@@ -96,12 +94,6 @@ final class PartitionableCluster implements AutoCloseable {
             handle.close();
             List.of(group).forEach(network::reset);
         };
-    }
-
-    /// Kills all nodes, and starts `running` without waiting.
-    void restart(Collection<Integer> running) {
-        processes.kill();
-        running.forEach(id -> node(id).launch());
     }
 
     /// Returns the quorum as described by the nodes that `via` knows to be alive.

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
@@ -35,8 +34,8 @@ class PowerCutDuringUpgradeIT {
     private TestClients clients;
 
     @Test
-    void theReplicasAgreeAgainAndTheLongestLogWinsAfterTheFinalization() throws Exception {
-        versions = ReleasedVersion.install("power-cut-upgrade", Release.LEVEL_14);
+    void theReplicasAgreeAgainAndTheLongestLogWins() throws Exception {
+        versions = ReleasedVersion.install("power-cut-upgrade");
         versions.select(Version.RELEASED);
         var processes = versions.cluster(NODES.size());
         try (var started = ReplicatedTopicCluster.start(processes, 1)) {
@@ -57,13 +56,7 @@ class PowerCutDuringUpgradeIT {
                 cluster.view().awaitFullIsr(topic);
 
                 var values = clients.readValues(topic, 0);
-                assertThat(values.subList(0, values.size() - 1))
-                        .isEqualTo(
-                                VALUES.subList(
-                                        0,
-                                        id == NODES.size()
-                                                ? RECORDS
-                                                : Math.max(10, values.size() - 1)));
+                assertThat(values.subList(0, values.size() - 1)).isEqualTo(VALUES);
                 assertThat(values).endsWith("after the cut");
                 for (int replica : NODES) {
                     assertThat(segment(replica, topic)).hasSameBinaryContentAs(segment(1, topic));

@@ -4,9 +4,7 @@ import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
-import io.moldau.chaos.released.ReleasedVersion.Version;
+import io.moldau.chaos.released.StoredCluster;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.cli.CommandResult;
@@ -102,36 +100,25 @@ class ReplicationDefaultsIT {
     void anUpgradedClusterGetsTheDefaultsAndKeepsItsExitStatusAlsoWhenItIsRestored()
             throws Exception {
         // given
-        var url = Files.createDirectories(directory.resolve("store")).toUri().toString();
-        var key = Files.writeString(directory.resolve("key"), UUID.randomUUID() + "\n");
-        var versions = ReleasedVersion.install("defaults-upgrade", Release.LEVEL_10);
-        versions.select(Version.RELEASED);
-        try (var cluster = versions.cluster(3);
-                var view = new ClusterView(cluster.bootstrap())) {
-            cluster.start();
-            assertDefaults(view, "orders", 1, 1);
-            run(cluster, "cluster health --wait 120");
+        var stored = StoredCluster.unpack("defaults-upgrade", 10);
+        try (stored;
+                var view = new ClusterView(stored.processes().bootstrap())) {
+            var cluster = stored.processes();
 
             // when
-            versions.select(Version.CURRENT);
-            for (var node : cluster.nodes()) {
-                assertThat(node.stop()).isZero();
-                node.addArguments("--override", "remote.storage.url=" + url);
-                node.addArguments("--override", "backup.key.file=" + key);
-                node.start();
-                run(cluster, "cluster health --wait 120");
-            }
+            cluster.start();
+            stored.awaitServing(1, 2, 3);
+            run(cluster, "cluster health --wait 120");
             view.finalizeUpgrade();
 
             // then
-            applyTheRemedy(cluster, view, "orders");
+            applyTheRemedy(cluster, view, "single");
             assertDefaults(view, "upgraded", 3, 2);
             run(cluster, "backup create");
-            cluster.kill();
         }
-        try (var cluster = AcceptanceSupport.cluster("defaults-restored", 3);
+        try (var cluster = stored.emptyNodes("defaults-restored");
                 var view = new ClusterView(cluster.bootstrap())) {
-            cluster.restore("--from", url, "--key-file", key.toString());
+            cluster.restore(stored.restoreOptions());
 
             assertDefaults(view, "restored", 3, 2);
             cluster.kill();

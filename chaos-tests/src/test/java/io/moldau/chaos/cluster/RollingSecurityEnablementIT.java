@@ -9,7 +9,6 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.RootLocaleExtension;
 import io.moldau.env.TestCertificateAuthority;
@@ -90,7 +89,7 @@ class RollingSecurityEnablementIT {
                         "User:admin");
         var shop = authority.scramClientConfig("shop", "shops-own");
         var admin = authority.scramClientConfig("admin", "admins-own");
-        var version = ReleasedVersion.install("closed", Release.LEVEL_2);
+        var version = ReleasedVersion.install("closed");
         version.select(Version.RELEASED);
         try (var nodes = new InProcessCluster(directory)) {
             nodes.startReleased(version.executable(), PLAINTEXT);

@@ -8,7 +8,6 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.ProducedRecordReader;
 import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
@@ -64,7 +63,7 @@ class SecuredUpgradeIT {
         // given
         var authority = new TestCertificateAuthority(directory.resolve("certificates"));
         Files.writeString(directory.resolve("node.pem"), authority.issue());
-        var version = ReleasedVersion.install("secured-upgrade", Release.LEVEL_19);
+        var version = ReleasedVersion.install("secured-upgrade");
         version.select(Version.RELEASED);
         startCluster(version.executable());
         var bootstrap = addresses(clientPorts);

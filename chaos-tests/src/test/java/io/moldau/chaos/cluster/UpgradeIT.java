@@ -9,7 +9,6 @@ import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.NumberedTransactionProducer;
 import io.moldau.chaos.load.StableGroup;
 import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
@@ -18,11 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
-/// Performs a rolling upgrade from a released version under load, rolls it back, upgrades again and
-/// finalizes. `-Dmoldau.upgrade.from=LEVEL_19` selects one [Release].
+/// Performs a rolling upgrade from the last release under load, rolls it back, upgrades again and
+/// finalizes.
 class UpgradeIT {
     private static final int PARTITIONS = 6;
     private static final int MEMBERS = 2;
@@ -36,17 +34,6 @@ class UpgradeIT {
     private static final Map<String, Object> PACED_CONSUMER =
             Map.of("fetch.min.bytes", "1000000", "fetch.max.wait.ms", "200");
 
-    static List<Release> releases() {
-        var selected = System.getProperty("moldau.upgrade.from");
-        if (selected != null) {
-            return List.of(Release.valueOf(selected));
-        }
-        var all = List.of(Release.values());
-        return Tier.runsWholeMatrices()
-                ? all
-                : List.of(all.stream().filter(Release::isStored).toList().getLast());
-    }
-
     /// A restart of the first `nodes` nodes with a version.
     private record Roll(Version version, int nodes) {}
 
@@ -59,22 +46,16 @@ class UpgradeIT {
                 new Roll(Version.CURRENT, rolledBack));
     }
 
-    @ParameterizedTest(name = "from the {0} release")
-    @MethodSource("releases")
-    void causesNoFailedSendAndNoRebalance(Release release) throws Exception {
+    @Test
+    void causesNoFailedSendAndNoRebalance() throws Exception {
         // given
-        var versions = ReleasedVersion.install("upgrade-" + release, release);
+        var versions = ReleasedVersion.install("upgrade");
         versions.select(Version.RELEASED);
         try (var cluster = ReplicatedTopicCluster.start(versions.cluster(3), PARTITIONS)) {
             TestClients.of(cluster.bootstrap())
                     .createTopic(
                             new NewTopic(TRANSFERS, 2, (short) 3)
                                     .configs(Map.of("min.insync.replicas", "2")));
-            for (int id = 1; id <= cluster.size(); id++) {
-                // The first releases log this if they are stopped while they write their disk
-                // reserve.
-                cluster.node(id).expectStackTrace("no space kept back");
-            }
             var producers =
                     new IdempotentProducers(
                             cluster.bootstrap(),
@@ -93,9 +74,7 @@ class UpgradeIT {
                                     MEMBERS,
                                     PACED_CONSUMER)) {
                 producers.start(2);
-                if (release != Release.LEVEL_1) {
-                    transactionalProducer.start();
-                }
+                transactionalProducer.start();
                 await().atMost(RECOVERY_TIMEOUT)
                         .until(() ->
                                 group.ownedPartitions().size() == PARTITIONS
@@ -119,13 +98,9 @@ class UpgradeIT {
                 }
                 producers.burst();
                 cluster.view().finalizeUpgrade();
-                if (!transactionalProducer.isStarted()) {
-                    transactionalProducer.start();
-                }
                 awaitProgress(producers, transactionalProducer, group);
-                restart(
-                        1, cluster,
-                        producers); // Finalization changed the storage and wire formats.
+                // Finalization changed the storage and wire formats.
+                restart(1, cluster, producers);
                 awaitProgress(producers, transactionalProducer, group);
                 verifyOffsets(emptyGroups, group, cluster);
 
@@ -177,9 +152,7 @@ class UpgradeIT {
                 .atMost(RECOVERY_TIMEOUT)
                 .until(() ->
                         producers.allAcknowledgedSince(now)
-                                && (!transactionalProducer.isStarted()
-                                        || transactionalProducer.committedCount()
-                                                > transactions + 1)
+                                && transactionalProducer.committedCount() > transactions + 1
                                 && group.commitCount() > commits + MEMBERS);
     }
 }

@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.load.IdempotentProducers;
 import io.moldau.chaos.load.NumberedTransactionProducer;
 import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.ClusterProcess;
@@ -46,7 +45,7 @@ class WriteCachingUpgradeIT {
 
     @BeforeEach
     void startTheReleaseUnderLoad() throws IOException {
-        versions = ReleasedVersion.install("write-caching-upgrade", Release.LEVEL_19);
+        versions = ReleasedVersion.install("write-caching-upgrade");
         versions.select(Version.RELEASED);
         processes = versions.cluster(3);
         processes.deleteData();

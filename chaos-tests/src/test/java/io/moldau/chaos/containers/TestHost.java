@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.chaos.packages.DebianTree;
 import io.moldau.chaos.packages.Packages;
 import io.moldau.chaos.packages.Shell;
-import io.moldau.chaos.released.ReleasedVersion.Release;
+import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.testing.Prerequisites;
 import java.io.File;
@@ -136,9 +136,9 @@ final class TestHost {
                         tar -c -- * | gzip -1 >../deploy/target/packages/moldau-earlier.tar.gz
                         """,
                         file("/earlier"),
-                        Release.last().commit(),
+                        ReleasedVersion.COMMIT,
                         Packages.endingWith(".tar.gz"),
-                        Release.last().build());
+                        ReleasedVersion.build());
         shell.run(
                 "cd /earlier; docker build -f deploy/container/Dockerfile -t $1 .", EARLIER_IMAGE);
     }

@@ -3,7 +3,6 @@ package io.moldau.chaos.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.chaos.released.ReleasedVersion;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.CliInvocation;
@@ -191,9 +190,9 @@ class ChaosRunIT {
 
     @Test
     @Tag(Tier.NIGHT)
-    void upgradesTheNodesDuringFaultsAndThenUsesTheBalancer() throws Exception {
+    void upgradesTheNodesDuringFaults() throws Exception {
         // given
-        var released = ReleasedVersion.install("chaos-upgrade", Release.LEVEL_4);
+        var released = ReleasedVersion.install("chaos-upgrade");
         released.select(Version.RELEASED);
         var out = AcceptanceSupport.workDirectory().resolve("chaos-run-upgrade");
 
@@ -219,12 +218,11 @@ class ChaosRunIT {
         // then
         assertThat(run.output())
                 .containsSubsequence(
-                        "feature level has no balancer",
                         "upgraded node 3",
                         "rolled back node 3",
                         "upgraded node 3",
                         "finalized feature level",
-                        "partitions lost a replica",
-                        "chaos: passed");
+                        "chaos: passed")
+                .contains("partitions lost a replica");
     }
 }

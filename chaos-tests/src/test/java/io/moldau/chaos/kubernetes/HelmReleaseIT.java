@@ -4,6 +4,8 @@ import static io.moldau.chaos.kubernetes.Tool.CHART;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.chaos.packages.Shell;
+import io.moldau.chaos.released.ReleasedVersion;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
@@ -27,13 +29,10 @@ class HelmReleaseIT {
     private static final String SECURED =
             "-n secured --set image=moldau,monitoring.podMonitor=false,monitoring.rules=false,rack.podLabel=topology.kubernetes.io/zone";
 
-    private static final Path RELEASED_CHART =
-            AcceptanceSupport.checkout()
-                    .resolve("chaos-tests/src/test/resources/kubernetes/moldau-0.3.0.tgz");
-
     private static final String UNCONFIRMED = "would stop nodes that can hold records";
 
     private static Path directory;
+    private static Path releasedChart;
     private static ControlPlane controlPlane;
     private static Tool helm;
     private static Tool kubectl;
@@ -46,6 +45,12 @@ class HelmReleaseIT {
                 Files.createDirectories(
                         AcceptanceSupport.cleanDirectory(
                                 AcceptanceSupport.workDirectory().resolve("helm-release")));
+        Shell.in(AcceptanceSupport.checkout())
+                .run(
+                        "git archive \"$1\" deploy/helm deploy/kubernetes | tar -x -C \"$2\"",
+                        ReleasedVersion.COMMIT,
+                        directory);
+        releasedChart = directory.resolve("deploy/helm/moldau");
         controlPlane = new ControlPlane(directory);
         helm = Tool.helm(directory);
         kubectl = Tool.kubernetes("kubectl", directory);
@@ -121,9 +126,7 @@ class HelmReleaseIT {
 
     @Test
     void theEarlierManifestIsReplacedByTheCurrentOneAndThenByTheChart() throws Exception {
-        var earlier =
-                AcceptanceSupport.checkout()
-                        .resolve("chaos-tests/src/test/resources/kubernetes/moldau-0.2.0.yaml");
+        var earlier = directory.resolve("deploy/kubernetes/moldau.yaml");
         kubectl.run("create namespace plain").assertSuccess();
         kubectl.run("apply -n plain -f", earlier).assertSuccess();
         var variables = variables();
@@ -156,7 +159,7 @@ class HelmReleaseIT {
         kubectl.run("create namespace rolling").assertSuccess();
         var external =
                 "image=moldau,replicas=4,external.type=LoadBalancer,external.allowInsecure=true,external.hosts={a,b,c,d}";
-        helm.run("install moldau -n rolling --set " + external, RELEASED_CHART).assertSuccess();
+        helm.run("install moldau -n rolling --set " + external, releasedChart).assertSuccess();
 
         assertThat(change("image=next", "Failed").assertFailure()).contains("check-restart");
         change("image=next", "Succeeded").assertSuccess();
@@ -211,7 +214,7 @@ class HelmReleaseIT {
         kubectl.run("create namespace scraped").assertSuccess();
         helm.run(
                         "install moldau -n scraped --set image=moldau,tls.secret=tls,auth.adminSecret=admin,monitoring.podMonitor=true",
-                        RELEASED_CHART)
+                        releasedChart)
                 .assertSuccess();
         var upgrade = "upgrade moldau -n scraped --reuse-values";
         var readPassword = "get secret moldau-metrics -n scraped -o jsonpath={.data.password}";

@@ -53,10 +53,6 @@ public final class NumberedTransactionProducer implements AutoCloseable {
         thread.start();
     }
 
-    public boolean isStarted() {
-        return thread.getState() != Thread.State.NEW;
-    }
-
     private void run() {
         var settings = new HashMap<String, Object>();
         settings.put("bootstrap.servers", bootstrap);

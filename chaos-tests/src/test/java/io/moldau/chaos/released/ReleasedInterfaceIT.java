@@ -6,7 +6,6 @@ import static org.assertj.core.api.SoftAssertions.assertSoftly;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.released.InterfaceNames.Kind;
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
@@ -23,8 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -33,12 +30,11 @@ import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/// Creates the same state on a node of a release and on a current node, and checks that every
-/// command, flag, JSON field, route, column, metric and label of the release still exists.
+/// Creates the same state on a node of the last release and on a current node, and checks that
+/// every command, flag, JSON field, route, column, metric and label of the release still exists.
 @Tag(Tier.FULL)
 @Timeout(600)
 class ReleasedInterfaceIT {
@@ -74,32 +70,9 @@ class ReleasedInterfaceIT {
                     "acls explain --principal alice --operation Read --topic orders",
                     "acls denials");
 
-    /// These need another cluster, another type of group, TLS or a node's files, so only their
-    /// flags are compared.
-    private static final Set<String> NOT_RUN_IN_LEVEL_7 =
-            Set.of(
-                    "check",
-                    "dev",
-                    "groups redrive",
-                    "groups topology",
-                    "import",
-                    "link create",
-                    "link delete",
-                    "link pause",
-                    "link promote",
-                    "link resume",
-                    "link reverse",
-                    "link status",
-                    "link verify",
-                    "profiles list",
-                    "recover",
-                    "strays list",
-                    "strays remove",
-                    "topics purge",
-                    "topics trash");
-
-    /// These also need input, tiered segments, a second store, or a particular backup.
-    private static final Set<String> NOT_RUN_IN_LEVEL_14 =
+    /// These need another cluster or registry, another type of group, TLS, a node's files, input,
+    /// tiered segments, a second store or a particular backup, so only their flags are compared.
+    private static final Set<String> NOT_RUN =
             Set.of(
                     "backup cancel",
                     "backup delete",
@@ -121,24 +94,13 @@ class ReleasedInterfaceIT {
                     "recover",
                     "remote download",
                     "remote move",
+                    "schemas export",
+                    "schemas import",
                     "strays list",
                     "strays remove");
 
-    /// These also need another registry.
-    private static final Set<String> NOT_RUN_IN_LEVEL_19 =
-            Stream.concat(
-                            NOT_RUN_IN_LEVEL_14.stream(),
-                            Stream.of("schemas export", "schemas import"))
-                    .collect(Collectors.toSet());
-
-    private static final Map<Release, Set<String>> NOT_RUN =
-            Map.of(
-                    Release.LEVEL_7, NOT_RUN_IN_LEVEL_7,
-                    Release.LEVEL_14, NOT_RUN_IN_LEVEL_14,
-                    Release.LEVEL_19, NOT_RUN_IN_LEVEL_19);
-
     /// The schemas of all routes of the admin API are compared as fields of `openapi.json`.
-    private static final List<String> ROUTES_OF_LEVEL_14 =
+    private static final List<String> ROUTES =
             List.of(
                     "/client-usage",
                     "/acl-denials",
@@ -164,10 +126,7 @@ class ReleasedInterfaceIT {
                     "/api/v1/topics/orders/records?from=oldest",
                     "/api/v1/topics/orders/segments",
                     "/api/v1/transactions",
-                    "/api/v1/users");
-
-    private static final List<String> ROUTES =
-            List.of(
+                    "/api/v1/users",
                     "/livez",
                     "/readyz",
                     "/safe-to-stop",
@@ -180,13 +139,12 @@ class ReleasedInterfaceIT {
                     "/groups?group=billing",
                     "/past?group=billing");
 
-    @ParameterizedTest
-    @EnumSource(names = {"LEVEL_4", "LEVEL_7", "LEVEL_14", "LEVEL_19"})
-    void nothingThatProgramsSeeInTheReleaseIsMissing(Release release) throws Exception {
-        var versions = ReleasedVersion.install("interface-" + release, release);
+    @Test
+    void nothingThatProgramsSeeInTheReleaseIsMissing() throws Exception {
+        var versions = ReleasedVersion.install("interface");
 
-        var released = collect(release, versions, Version.RELEASED);
-        var current = collect(release, versions, Version.CURRENT);
+        var released = collect(versions, Version.RELEASED);
+        var current = collect(versions, Version.CURRENT);
 
         var report = new StringBuilder();
         for (var kind : Kind.values()) {
@@ -199,8 +157,7 @@ class ReleasedInterfaceIT {
                                     .append(name)
                                     .append('\n'));
         }
-        Files.writeString(
-                AcceptanceSupport.report("released-interface-%s.txt".formatted(release)), report);
+        Files.writeString(AcceptanceSupport.report("released-interface.txt"), report);
         assertSoftly(softly -> {
             for (var kind : Kind.values()) {
                 var missing = new TreeSet<>(released.of(kind));
@@ -211,8 +168,8 @@ class ReleasedInterfaceIT {
         });
     }
 
-    private static InterfaceNames collect(
-            Release release, ReleasedVersion versions, Version version) throws Exception {
+    private static InterfaceNames collect(ReleasedVersion versions, Version version)
+            throws Exception {
         var home = AcceptanceSupport.workDirectory().resolve("interface-" + version);
         Files.createDirectories(AcceptanceSupport.cleanDirectory(home));
         int port = AcceptanceSupport.freePort();
@@ -222,8 +179,8 @@ class ReleasedInterfaceIT {
                 Files.writeString(
                         home.resolve("node.properties"),
                         settings(home.resolve("data"), port, saslPort, adminPort)
-                                + (hasLevel14(release) ? storeSettings(home) : "")
-                                + (release == Release.LEVEL_19 ? registrySettings() : ""));
+                                + storeSettings(home)
+                                + registrySettings());
         var passwordFile = Files.writeString(home.resolve("password"), PASSWORD);
         versions.select(version);
         var launch =
@@ -238,27 +195,16 @@ class ReleasedInterfaceIT {
             createState(probe, node.bootstrap(), passwordFile);
             sendDeniedRequest(saslPort);
             probe.run("users add operator --password-file " + passwordFile);
-            queryWithClientsConnected(release, probe, node.bootstrap());
-            if (hasLevel14(release)) {
-                runCommandsOfLevel14(probe, settings);
-            }
-            if (release == Release.LEVEL_19) {
-                runCommandsOfLevel19(probe, home);
-            }
-            if (release != Release.LEVEL_4) {
-                runCommandsOfLevel7(probe);
-            }
+            queryWithClientsConnected(probe, node.bootstrap());
+            runStoreAndCheckCommands(probe, settings);
+            runSchemaCommands(probe, home);
+            runBalancerAndTrashCommands(probe);
             runRemainingCommands(probe, passwordFile);
             if (version == Version.RELEASED) {
-                assertThat(probe.commandsNotRun())
-                        .isEqualTo(NOT_RUN.getOrDefault(release, Set.of()));
+                assertThat(probe.commandsNotRun()).isEqualTo(NOT_RUN);
             }
             return probe.names();
         }
-    }
-
-    private static boolean hasLevel14(Release release) {
-        return release.compareTo(Release.LEVEL_14) >= 0;
     }
 
     private static String settings(Path data, int port, int saslPort, int adminPort) {
@@ -331,8 +277,8 @@ class ReleasedInterfaceIT {
     }
 
     /// Runs the queries while the group has a member and a transaction is open.
-    private static void queryWithClientsConnected(
-            Release release, InterfaceProbe probe, String bootstrap) throws Exception {
+    private static void queryWithClientsConnected(InterfaceProbe probe, String bootstrap)
+            throws Exception {
         var producerConfig =
                 Map.<String, Object>of(
                         "bootstrap.servers",
@@ -370,16 +316,11 @@ class ReleasedInterfaceIT {
             for (var route : ROUTES) {
                 probe.requestAs("operator", PASSWORD, route);
             }
-            if (hasLevel14(release)) {
-                for (var route : ROUTES_OF_LEVEL_14) {
-                    probe.requestAs("operator", PASSWORD, route);
-                }
-            }
             probe.run("transactions abort payments");
         }
     }
 
-    private static void runCommandsOfLevel7(InterfaceProbe probe) throws Exception {
+    private static void runBalancerAndTrashCommands(InterfaceProbe probe) throws Exception {
         probe.request("/api/v1/openapi.json");
         probe.run("configs set brokers topic.trash.retention.ms=3600000");
         probe.query("cluster health");
@@ -397,7 +338,8 @@ class ReleasedInterfaceIT {
         probe.query("topics undelete orders");
     }
 
-    private static void runCommandsOfLevel14(InterfaceProbe probe, Path settings) throws Exception {
+    private static void runStoreAndCheckCommands(InterfaceProbe probe, Path settings)
+            throws Exception {
         probe.run("backup create");
         probe.query("backup list");
         probe.query("backup describe");
@@ -424,7 +366,7 @@ class ReleasedInterfaceIT {
         probe.run("topics purge restored");
     }
 
-    private static void runCommandsOfLevel19(InterfaceProbe probe, Path home) throws Exception {
+    private static void runSchemaCommands(InterfaceProbe probe, Path home) throws Exception {
         var first = Files.writeString(home.resolve("first.avsc"), "\"int\"");
         var second = Files.writeString(home.resolve("second.avsc"), "\"long\"");
         probe.query("schemas register counts-value " + first);

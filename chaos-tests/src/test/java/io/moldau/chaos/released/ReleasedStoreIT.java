@@ -3,7 +3,6 @@ package io.moldau.chaos.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.moldau.chaos.released.ReleasedVersion.Release;
 import io.moldau.chaos.released.ReleasedVersion.Version;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
@@ -76,7 +75,7 @@ class ReleasedStoreIT {
             until(() -> !run(broker, "backup list").contains("cop"));
             run(broker, "backup delete " + FIRST_BACKUP);
             until(() -> !hasObjectAt(0));
-            assertThat(level(admin)).isEqualTo(10);
+            assertThat(level(admin)).isEqualTo(FeatureLevel.MINIMUM);
 
             // After it. Only backups have the records that retention deletes.
             run(broker, "cluster upgrade finalize");
@@ -113,9 +112,9 @@ class ReleasedStoreIT {
 
     @Test
     @Tag(Tier.FULL)
-    void releaseContinuesTheStoreAfterARollback() throws Exception {
+    void theLastReleaseContinuesTheStoreAfterARollback() throws Exception {
         // given
-        var versions = ReleasedVersion.install("released-store", Release.LEVEL_10);
+        var versions = ReleasedVersion.install("released-store");
         versions.select(Version.RELEASED);
         try (var broker = BrokerProcess.start(launch)) {
             upload(broker, 20, 25);

@@ -6,9 +6,9 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -18,138 +18,31 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
-/// A wrapper executable that runs either a released version or the current one, so that a node can
-/// switch versions on the same data.
+/// A wrapper executable that runs either the last release or the current version, so that a node
+/// can switch versions on the same data.
 ///
-/// Up to 0.3.0, the classes of a release's own modules are stored. They run with the libraries of
-/// the current executable, except that they get Ratis's server without the build's changes. Later
-/// releases are built from their commits.
+/// The default tier runs the stored classes of the release with the libraries of the current
+/// executable. The other tiers build the release from its commit.
 public final class ReleasedVersion {
-    private static final String CLASSES = "released.jar";
+    /// The commit of version 0.5.0.
+    public static final String COMMIT = "c01a80042e29282455c6c2b56da69dad33d5865a";
 
-    /// The system property that names a release's real executable, to run instead of the stored
-    /// classes.
+    /// The checksum of the uncompressed jar, which `chaos-tests/scripts/store-release` prints.
+    private static final String SHA_256 =
+            "be6a6e8194d60d8c41a887ae379060b5276af8d5b94eedb907a7dc18182c5d34";
+
+    private static final String STORED_CLASSES = "/released/last-release.jar.zst";
+
+    /// The system property that names an executable to run as the release.
     private static final String REAL_EXECUTABLE = "moldau.released.executable";
 
     private final Path directory;
     private final List<Path> releasedClassPath;
-
-    /// The releases, each named after the highest feature level that it supports.
-    /// `chaos-tests/scripts/rebuild-released-jar` rebuilds a jar from its commit.
-    public enum Release {
-        /// The first release. It has no transactions.
-        LEVEL_1(
-                "e2bd9eb00e7bae10395040b85154844470868557",
-                "ef611a8b83ece8aee38cf251427afac70f7a75c36f086084eecc87610904cf07"),
-        /// Has transactions, but no users and no `cluster.secret`.
-        LEVEL_2(
-                "77afbc70479c4ddfeafe19692ef4bb6e1e0e6633",
-                "bba8a513b0def1ed4d07ec829370ca35272cf21fc8252de01c31b81c5f0822a9"),
-        /// Has users and ACLs, but ignores Kafka's inter-broker security settings.
-        LEVEL_4(
-                "4546038135859b328b5a373e7a52e4769d9f5437",
-                "0fc9995a1006634b4c57bc86906b573e87608d365dc1b1b8bbbaf7fda905c5a0"),
-        /// Version 0.2.0. It neither reports stalls nor knows impairments.
-        LEVEL_7(
-                "9ea6a229df70892b6036b421602de861980576ac",
-                "e4b66a3fbc6a9e728114f6117f9dc0a8913610785246adb79e8e4816cfeeb9fd"),
-        /// Version 0.3.0. It keeps no record of deleted topics.
-        LEVEL_10(
-                "3d0c984245f9d19c768f51227bb6f6eb4e1e8b44",
-                "1f4b19ff4018feacf084881d88720cd4d573725f2b950efc00a27879cb2e9241"),
-        /// Version 0.4.0. Its commands have no role epochs.
-        LEVEL_14("35f31bdf49bfe0802b62ef9091d7f346228c3c79", null),
-        /// Version 0.5.0. It acknowledges records from the page cache.
-        LEVEL_19("c01a80042e29282455c6c2b56da69dad33d5865a", null);
-
-        private final String commit;
-
-        /// The SHA-256 of the uncompressed jar; null if the release is built from its commit.
-        private final String sha256;
-
-        Release(String commit, String sha256) {
-            this.commit = commit;
-            this.sha256 = sha256;
-        }
-
-        /// Returns the release before the current version.
-        public static Release last() {
-            return List.of(values()).getLast();
-        }
-
-        public String commit() {
-            return commit;
-        }
-
-        public boolean isStored() {
-            return sha256 != null;
-        }
-
-        /// Returns the real executable. The lock keeps two test JVMs from building it at once.
-        public synchronized Path build() throws IOException {
-            var script = AcceptanceSupport.checkout().resolve("chaos-tests/scripts/build-release");
-            var log =
-                    Files.createDirectories(AcceptanceSupport.workDirectory())
-                            .resolve("build-" + this + ".log");
-            try (var channel = FileChannel.open(Path.of(log + ".lock"), CREATE, WRITE);
-                    var _ = channel.lock()) {
-                var process =
-                        new ProcessBuilder(script.toString(), commit)
-                                .redirectError(Redirect.appendTo(log.toFile()))
-                                .start();
-                var executable = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
-                if (process.onExit().join().exitValue() != 0) {
-                    throw new IOException(
-                            "cannot build the release %s; see %s".formatted(commit, log));
-                }
-                return Path.of(executable);
-            }
-        }
-
-        private String resource() {
-            return "/released/%s.jar.zst"
-                    .formatted(name().toLowerCase(Locale.ROOT).replace('_', '-'));
-        }
-
-        /// Returns the uncompressed jar, after verifying its checksum.
-        byte[] readJar() throws IOException {
-            try (var packed = Release.class.getResourceAsStream(resource());
-                    var in =
-                            Compression.zstd()
-                                    .build()
-                                    .wrapForInput(
-                                            ByteBuffer.wrap(packed.readAllBytes()),
-                                            RecordBatch.CURRENT_MAGIC_VALUE,
-                                            BufferSupplier.NO_CACHING)) {
-                byte[] jar = in.readAllBytes();
-                verify(jar);
-                return jar;
-            }
-        }
-
-        void verify(byte[] jar) throws IOException {
-            var actual = sha256Of(jar);
-            if (!actual.equals(sha256)) {
-                throw new IOException(
-                        "%s is not the jar of commit %s: its SHA-256 is %s, expected %s"
-                                .formatted(resource(), commit, actual, sha256));
-            }
-        }
-
-        private static String sha256Of(byte[] bytes) {
-            try {
-                return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException(e);
-            }
-        }
-    }
 
     /// Selects the version that the next start runs.
     public enum Version {
@@ -163,24 +56,20 @@ public final class ReleasedVersion {
     }
 
     /// @param name the prefix of the test's working directory
-    public static ReleasedVersion install(String name, Release release) throws IOException {
+    public static ReleasedVersion install(String name) throws IOException {
         var directory =
                 Files.createDirectories(
                         AcceptanceSupport.workDirectory().resolve(name + "-versions"));
-        var real =
-                release.isStored()
-                        ? System.getProperty(REAL_EXECUTABLE, "")
-                        : release.build().toString();
-        if (real.isEmpty()) {
-            Files.write(directory.resolve(CLASSES), release.readJar());
+        var real = System.getProperty(REAL_EXECUTABLE, "");
+        if (real.isEmpty() && Tier.runsWholeMatrices()) {
+            real = build().toString();
         }
         var version =
                 new ReleasedVersion(
                         directory,
                         real.isEmpty()
                                 ? List.of(
-                                        directory.resolve(CLASSES),
-                                        unchangedRatis(),
+                                        Files.write(directory.resolve("released.jar"), readJar()),
                                         AcceptanceSupport.executable())
                                 : List.of(Path.of(real)));
         var classPath =
@@ -206,17 +95,53 @@ public final class ReleasedVersion {
         return version;
     }
 
-    /// Returns the `ratis-server` jar of the tests' class path.
-    private static Path unchangedRatis() {
-        return ReleasedVersion.class
-                .getClassLoader()
-                .resources("org/apache/ratis/server/impl/RaftServerImpl.class")
-                .map(url -> url.getPath().split("!", 2)[0])
-                .filter(jar -> jar.matches("file:.*/ratis-server-[^/]+\\.jar"))
-                .map(jar -> Path.of(URI.create(jar)))
-                .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException("ratis-server is not on the class path"));
+    /// Returns the real executable. The lock keeps two test JVMs from building it at once.
+    public static synchronized Path build() throws IOException {
+        var script = AcceptanceSupport.checkout().resolve("chaos-tests/scripts/build-release");
+        var log =
+                Files.createDirectories(AcceptanceSupport.workDirectory())
+                        .resolve("build-release.log");
+        try (var channel = FileChannel.open(Path.of(log + ".lock"), CREATE, WRITE);
+                var _ = channel.lock()) {
+            var process =
+                    new ProcessBuilder(script.toString(), COMMIT)
+                            .redirectError(Redirect.appendTo(log.toFile()))
+                            .start();
+            var executable = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+            if (process.onExit().join().exitValue() != 0) {
+                throw new IOException("cannot build the release %s; see %s".formatted(COMMIT, log));
+            }
+            return Path.of(executable);
+        }
+    }
+
+    /// Returns the uncompressed jar, after verifying its checksum.
+    static byte[] readJar() throws IOException {
+        try (var packed = ReleasedVersion.class.getResourceAsStream(STORED_CLASSES);
+                var in =
+                        Compression.zstd()
+                                .build()
+                                .wrapForInput(
+                                        ByteBuffer.wrap(packed.readAllBytes()),
+                                        RecordBatch.CURRENT_MAGIC_VALUE,
+                                        BufferSupplier.NO_CACHING)) {
+            byte[] jar = in.readAllBytes();
+            verify(jar);
+            return jar;
+        }
+    }
+
+    static void verify(byte[] jar) throws IOException {
+        try {
+            var actual = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(jar));
+            if (!actual.equals(SHA_256)) {
+                throw new IOException(
+                        "%s is not the jar of commit %s: its SHA-256 is %s, expected %s"
+                                .formatted(STORED_CLASSES, COMMIT, actual, SHA_256));
+            }
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /// Returns the executable, which runs the version that is selected when a node starts.

@@ -29,7 +29,6 @@ final class VersionedCli implements AutoCloseable {
             urls.add(jar.toUri().toURL());
         }
         loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-        // The type of the first parameter, the session, has a different name in each version.
         run =
                 Arrays.stream(loader.loadClass("io.moldau.cli.Main").getMethods())
                         .filter(method -> method.getName().equals("run"))

@@ -1,7 +1,6 @@
-/// Compatibility with released versions: the current version must open their data without loss and
-/// form a cluster with their nodes.
+/// Compatibility with released versions: the current version must open the data of each without
+/// loss, and form a cluster with the nodes of the last one.
 ///
-/// `resources/released` holds a small data directory of each format, on which a test starts the
-/// current executable, and the classes of released versions, which run next to the current one. The
-/// tests use `chaos.run` and kafka-clients.
+/// `resources/released` holds a node's directory of each feature level, a killed cluster of each
+/// release, and the classes of the last release. The tests use `chaos.run` and kafka-clients.
 package io.moldau.chaos.released;
