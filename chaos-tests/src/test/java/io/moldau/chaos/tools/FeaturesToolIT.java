@@ -1,12 +1,14 @@
 package io.moldau.chaos.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.released.ReleasedData;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.testing.Tier;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class FeaturesToolIT {
     private static final String TOOL = "kafka-features";
     private static final String FEATURE = "moldau.version";
+    private static final int MINIMUM = FeatureLevel.MINIMUM;
     private static final int NEWEST = FeatureLevel.NEWEST;
 
     @Test
@@ -28,6 +31,9 @@ class FeaturesToolIT {
         ReleasedData.unpack("stopped", launch.home().resolve("data"));
         var tools = new KafkaTools("4.3.1");
         try (var broker = BrokerProcess.start(launch)) {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> broker.logText().contains(" serving version="));
+
             // when
             var outputs =
                     Stream.of(
@@ -45,13 +51,13 @@ class FeaturesToolIT {
             // then
             assertThat(outputs)
                     .containsExactly(
-                            describeOutput(1),
-                            "Could not downgrade %s to %s. The cluster is at feature level 1; a downgrade cannot raise it to %2$s. (status 1)"
-                                    .formatted(FEATURE, NEWEST),
+                            describeOutput(MINIMUM),
+                            "Could not downgrade %s to %s. The cluster is at feature level %s; a downgrade cannot raise it to %2$s. (status 1)"
+                                    .formatted(FEATURE, NEWEST, MINIMUM),
                             "Could not upgrade %s to %s. Node 1 supports feature level %s, not %2$s: upgrade it, or remove it if it is no longer in use. (status 1)"
                                     .formatted(FEATURE, NEWEST + 1, NEWEST),
                             "%s can be upgraded to %s. (status 0)".formatted(FEATURE, NEWEST),
-                            describeOutput(1),
+                            describeOutput(MINIMUM),
                             "%s was upgraded to %s. (status 0)".formatted(FEATURE, NEWEST),
                             describeOutput(NEWEST),
                             "Could not downgrade %s to 1. The cluster has reached feature level %s and cannot be downgraded to 1. (status 1)"
