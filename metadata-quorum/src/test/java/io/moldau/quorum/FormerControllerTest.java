@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FormerControllerTest {
     @ParameterizedTest
-    @ValueSource(ints = {14, FeatureLevel.NEWEST})
+    @ValueSource(ints = {FeatureLevel.MINIMUM, FeatureLevel.NEWEST})
     void itsCommandIsNotAppliedByTheNextLeader(int level, @TempDir Path temp) {
         try (var cluster = new TestCluster(temp).bootstrap(3)) {
             var former = cluster.leader();

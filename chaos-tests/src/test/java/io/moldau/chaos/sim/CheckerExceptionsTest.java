@@ -2,7 +2,6 @@ package io.moldau.chaos.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.chaos.sim.cluster.SimCluster;
 import io.moldau.chaos.sim.disk.NodeDisk;
 import io.moldau.chaos.sim.world.MutationHooks;
 import io.moldau.chaos.sim.world.Scenario;
@@ -29,15 +28,6 @@ class CheckerExceptionsTest {
         assertThat(BalancerChecker.lastingIsrSize(moving)).isEqualTo(3);
     }
 
-    @Test
-    void aLastingFaultWaitsForTheFeatureLevelOfImpairments() {
-        var scenario = NamedScenario.COMPACTION_WITH_HUNG_DISK.runs().findFirst().orElseThrow();
-
-        var checker =
-                new ImpairmentChecker(new SimCluster(scenario, MutationHooks.PRODUCTION, false));
-
-        assertThat(checker.unmetCondition()).startsWith("the feature level is still");
-    }
 
     @Test
     void onlyACheckerSeesTheOriginalOfASwappedDirectory() {

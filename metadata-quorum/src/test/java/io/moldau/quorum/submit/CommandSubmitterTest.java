@@ -3,7 +3,7 @@ package io.moldau.quorum.submit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.MetadataCommand;
-import io.moldau.metadata.MetadataCommand.CommitOffsets;
+import io.moldau.metadata.MetadataCommand.AllocateProducerIds;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.quorum.common.QuorumUnavailableException;
@@ -44,7 +44,7 @@ class CommandSubmitterTest {
     }
 
     private static MetadataCommand command(long number) {
-        return new CommitOffsets("g", number, -1, List.of(), -1);
+        return new AllocateProducerIds(1, number);
     }
 
     /// A node whose quorum failed during its start waited for ever for its first command.
@@ -139,7 +139,7 @@ class CommandSubmitterTest {
 
     private void applyBatch(SubmissionBatch.Part part, CommandSubmitter submitter) {
         for (var command : part.commands()) {
-            applied.add(((CommitOffsets) command.command()).commitTimestampMs());
+            applied.add(((AllocateProducerIds) command.command()).nodeEpoch());
         }
         var own = submitter.localBatch(part.submitter(), part.sequence());
         if (own != null) {

@@ -13,13 +13,9 @@ import io.moldau.broker.shard.Shards;
 import io.moldau.broker.storage.AssignedReplicas;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.tiering.Activity;
-import io.moldau.broker.tiering.TieringOptions;
-import io.moldau.broker.tiering.TieringWorkers;
-import io.moldau.broker.tiering.owner.NamedStore;
-import io.moldau.broker.tiering.owner.OwnerContext;
-import io.moldau.broker.tiering.owner.StoreOwner;
+import io.moldau.broker.tiering.StoreAccess;
+import io.moldau.broker.tiering.TieringFailure;
 import io.moldau.env.Clock;
-import io.moldau.env.Disk;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -46,7 +42,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,7 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests the adoption after `moldau recover`, and deposed nodes. The simulator covers the rest, and
-/// `StoreOwnershipTest` the claims that precede an adoption from feature level 12 on.
+/// `StoreOwnershipTest` the claims that precede an adoption .
 class BackupKeeperTest {
     @TempDir Path root;
     private final InMemoryMetadataStore metadata = new InMemoryMetadataStore();
@@ -116,40 +114,11 @@ class BackupKeeperTest {
                         1,
                         () -> Long.MAX_VALUE,
                         () -> new BackupOptions.Schedule(-1, 1, null, -1, Long.MAX_VALUE));
-        var owner =
-                new StoreOwner(
-                        new OwnerContext(
-                                nodeId,
-                                recovered,
-                                new NamedStore("test", "test", store.store()),
-                                null,
-                                new TieringOptions(
-                                        Path.of("cache"),
-                                        () -> 0,
-                                        1,
-                                        1_000,
-                                        1_000,
-                                        10,
-                                        1_000,
-                                        1_000,
-                                        () -> 1_000,
-                                        () -> 1,
-                                        () -> Long.MAX_VALUE,
-                                        () -> Long.MAX_VALUE),
-                                new TieringWorkers(
-                                        Runnable::run,
-                                        Runnable::run,
-                                        Runnable::run,
-                                        clock,
-                                        Disk.system(),
-                                        () -> 1)));
-        owner.tick();
         context =
                 new BackupContext(
                         replicas,
                         recovered,
-                        owner.store(),
-                        owner,
+                        store.store(), new ProvedOwnership(),
                         _ -> store.store(),
                         () -> KeyRing.of("0123456789abcdefghijklmnopqrstuvwxyzABCDEFG="),
                         _ -> LogConfig.defaults(),
@@ -161,6 +130,25 @@ class BackupKeeperTest {
                         () -> 1);
         keeper = new BackupKeeper(context);
         return recovered;
+    }
+
+    /// The state of a broker after its claim has been written.
+    private record ProvedOwnership() implements StoreAccess {
+        @Override public boolean isFound() { return true; }
+
+        @Override public boolean hasClaim(long sequence) { return true; }
+
+        @Override public boolean mayWrite() { return true; }
+
+        @Override public boolean mayDelete() { return true; }
+
+        @Override public boolean isPreparing() { return false; }
+
+        @Override public @Nullable String obstacle() { return null; }
+
+        @Override public void tick() {}
+
+        @Override public Stream<TieringFailure> failures() { return Stream.empty(); }
     }
 
     private static final class RecoveredMetadata implements MetadataStore {

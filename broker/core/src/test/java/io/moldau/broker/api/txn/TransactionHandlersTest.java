@@ -22,12 +22,10 @@ import io.moldau.broker.shard.Shards;
 import io.moldau.broker.txn.TransactionFixture;
 import io.moldau.broker.txn.TxnPartitionVerifier;
 import io.moldau.env.Clock;
-import io.moldau.env.HostPort;
 import io.moldau.log.AppendMode;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
-import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.ProducerEpoch;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -698,41 +696,6 @@ class TransactionHandlersTest {
         assertThat(send(IMPLICIT_ADD, producer, 1)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
     }
 
-    /// A cluster whose nodes all run one version finalizes its feature level as soon as they have
-    /// registered. During an upgrade, an operator finalizes it.
-    @Test
-    void initProducerIdIsRetriableOnANewClusterButNotDuringAnUpgrade() {
-        try (var fresh = new TransactionFixture(directory.resolve("fresh"), 1)) {
-            // given
-            var ids =
-                    new ProducerIdManager(
-                            TransactionFixture.NODE, HandlerFixture.metadata(fresh.store));
-            var handler = new InitProducerIdHandler(ids, fresh.transactions);
-            var request =
-                    new InitProducerIdRequestData()
-                            .setTransactionalId(ID)
-                            .setTransactionTimeoutMs(60_000);
-            assertThat(error(call(handler, 5, request).errorCode()))
-                    .isEqualTo(Errors.COORDINATOR_LOAD_IN_PROGRESS);
-
-            // when
-            fresh.store.apply(
-                    new RegisterNode(
-                            2,
-                            Uuid.randomUuid(),
-                            Uuid.randomUuid(),
-                            List.of(),
-                            new HostPort("older", 9094),
-                            null,
-                            1,
-                            -1,
-                            true));
-
-            // then
-            assertThat(error(call(handler, 5, request).errorCode()))
-                    .isEqualTo(Errors.UNSUPPORTED_VERSION);
-        }
-    }
 
     /// Commits a transaction that writes to the topics, and writes to them in the next one.
     private ProducerEpoch inSecondTransaction(String... topics) {

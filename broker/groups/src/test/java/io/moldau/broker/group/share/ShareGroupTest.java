@@ -7,6 +7,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.ChangeShareGroup;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.GroupCommand;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
 import io.moldau.metadata.MetadataCommand.SetClusterId;
@@ -169,9 +170,9 @@ class ShareGroupTest {
     @Test
     void subscriptionsOfAllMembersFitIntoOneCommand() {
         var topics = IntStream.range(0, 50).mapToObj(i -> i + "x".repeat(30_000)).toList();
+        int fitting = GroupCommand.COMPRESSIBLE_BYTES_MAX / (50 * 30_002);
 
-        var errors =
-                IntStream.range(0, 5)
+        var errors = IntStream.rangeClosed(0, fitting)
                         .mapToObj(i ->
                                 group.heartbeat(
                                                 new ShareHeartbeat(
@@ -182,13 +183,8 @@ class ShareGroupTest {
                                         .error())
                         .toList();
 
-        assertThat(errors)
-                .containsExactly(
-                        Errors.NONE,
-                        Errors.NONE,
-                        Errors.NONE,
-                        Errors.NONE,
-                        Errors.GROUP_MAX_SIZE_REACHED);
+        assertThat(errors.subList(0, fitting)).containsOnly(Errors.NONE);
+        assertThat(errors.getLast()).isEqualTo(Errors.GROUP_MAX_SIZE_REACHED);
         assertThat(CommandCodec.encode(takeCommand()).getSerializedSize()).isLessThan(8 << 20);
     }
 

@@ -11,6 +11,7 @@ import io.moldau.env.ManualClock;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.Role;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.CreateLinkedTopic;
 import io.moldau.proto.link.LinkChange;
@@ -82,8 +83,14 @@ public final class LinkFixture implements AutoCloseable {
         return source;
     }
 
+    /// Returns the link as its current controller sees it.
+    public LinkContext controller() {
+        return link.as(Role.LinkController.of(store.controllerRole().term(), link.link()));
+    }
+
     public void change(LinkChange.Builder change) {
-        assertThat(link.submit(change).join()).isInstanceOf(Outcome.Accepted.class);
+        var submitter = change.hasCreate() ? link : controller();
+        assertThat(submitter.submit(change).join()).isInstanceOf(Outcome.Accepted.class);
     }
 
     /// Creates a copy with one partition.

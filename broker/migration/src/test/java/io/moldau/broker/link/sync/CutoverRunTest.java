@@ -34,7 +34,7 @@ class CutoverRunTest {
     private void begin(Cutover.Builder cutover) {
         cutover.setDeadlineMs(cluster.clock.wallMs() + TIMEOUT_MS);
         cluster.change(LinkChange.newBuilder().setBeginCutover(cutover));
-        run = new CutoverRun(cluster.link, new TopicSync(cluster.link), link().getCutoverId());
+        run = new CutoverRun(cluster.controller(), new TopicSync(cluster.controller()), link().getCutoverId());
     }
 
     private void beginReturn(List<Subject> accepted) {
@@ -72,7 +72,7 @@ class CutoverRunTest {
     @Test
     void rollsBackAtOnceIfATopicFails() throws LinkException {
         begin(Cutover.newBuilder());
-        cluster.link.fail(cluster.topic("orders"), "the logs have diverged");
+        cluster.controller().fail(cluster.topic("orders"), "the logs have diverged");
 
         stepAfter(0);
 
@@ -84,7 +84,7 @@ class CutoverRunTest {
     void ignoresAFailedTopicOutsideTheCutover() throws LinkException {
         cluster.copy("payments");
         begin(Cutover.newBuilder().addTopics("orders"));
-        cluster.link.fail(cluster.topic("payments"), "the logs have diverged");
+        cluster.controller().fail(cluster.topic("payments"), "the logs have diverged");
 
         stepAfter(0);
 
