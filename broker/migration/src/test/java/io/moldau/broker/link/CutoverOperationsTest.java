@@ -80,7 +80,7 @@ class CutoverOperationsTest {
 
     @Test
     void rejectsThePromotionOfAFailedTopic() {
-        cluster.link.fail(cluster.topic("orders-eu"), "the logs have diverged");
+        cluster.controller().fail(cluster.topic("orders-eu"), "the logs have diverged");
 
         assertThatThrownBy(() -> operations.promote(PromoteRequest.getDefaultInstance()))
                 .hasMessageStartingWith("These topics have failed: orders-eu.");

@@ -77,7 +77,7 @@ class UpdateFeaturesHandlerTest {
         var other = call(handler, 2, update("metadata.version", 7));
 
         assertThat(features.finalized()).containsEntry("metadata.version", (short) 30);
-        assertThat(features.supported()).doesNotContainKeys("transaction.version", "group.version");
+        assertThat(features.finalized()).containsEntry("transaction.version", (short) 2);
         assertThat(error(same.errorCode())).isEqualTo(Errors.NONE);
         assertThat(error(other.errorCode())).isEqualTo(Errors.INVALID_UPDATE_VERSION);
     }
