@@ -281,9 +281,10 @@ class MetadataQuorumTest {
     @Test
     void acceptsALargeCommandAndRejectsOneThatIsTooLarge() throws Exception {
         try (var quorum = MetadataQuorum.start(config)) {
-            assertThat(submitAndWait(quorum, group("large", 1_900_000)))
+            assertThat(submitAndWait(quorum, group("large", 8_000_000)))
                     .isEqualTo(new Outcome.Done());
-            assertThat(submitAndWait(quorum, group("too large", 2_100_000)))
+            var tooLarge = new MetadataCommand.SetClusterId("x".repeat(8 << 20));
+            assertThat(submitAndWait(quorum, tooLarge))
                     .isInstanceOfSatisfying(
                             Rejected.class,
                             rejected ->

@@ -28,7 +28,6 @@ class CheckerExceptionsTest {
         assertThat(BalancerChecker.lastingIsrSize(moving)).isEqualTo(3);
     }
 
-
     @Test
     void onlyACheckerSeesTheOriginalOfASwappedDirectory() {
         var partition = LOGS.resolve("orders-0");

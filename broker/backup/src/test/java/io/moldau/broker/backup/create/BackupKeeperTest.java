@@ -118,7 +118,8 @@ class BackupKeeperTest {
                 new BackupContext(
                         replicas,
                         recovered,
-                        store.store(), new ProvedOwnership(),
+                        store.store(),
+                        new ProvedOwnership(),
                         _ -> store.store(),
                         () -> KeyRing.of("0123456789abcdefghijklmnopqrstuvwxyzABCDEFG="),
                         _ -> LogConfig.defaults(),
@@ -134,21 +135,43 @@ class BackupKeeperTest {
 
     /// The state of a broker after its claim has been written.
     private record ProvedOwnership() implements StoreAccess {
-        @Override public boolean isFound() { return true; }
+        @Override
+        public boolean isFound() {
+            return true;
+        }
 
-        @Override public boolean hasClaim(long sequence) { return true; }
+        @Override
+        public boolean hasClaim(long sequence) {
+            return true;
+        }
 
-        @Override public boolean mayWrite() { return true; }
+        @Override
+        public boolean mayWrite() {
+            return true;
+        }
 
-        @Override public boolean mayDelete() { return true; }
+        @Override
+        public boolean mayDelete() {
+            return true;
+        }
 
-        @Override public boolean isPreparing() { return false; }
+        @Override
+        public boolean isPreparing() {
+            return false;
+        }
 
-        @Override public @Nullable String obstacle() { return null; }
+        @Override
+        public @Nullable String obstacle() {
+            return null;
+        }
 
-        @Override public void tick() {}
+        @Override
+        public void tick() {}
 
-        @Override public Stream<TieringFailure> failures() { return Stream.empty(); }
+        @Override
+        public Stream<TieringFailure> failures() {
+            return Stream.empty();
+        }
     }
 
     private static final class RecoveredMetadata implements MetadataStore {

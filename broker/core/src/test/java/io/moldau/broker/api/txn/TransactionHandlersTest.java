@@ -696,7 +696,6 @@ class TransactionHandlersTest {
         assertThat(send(IMPLICIT_ADD, producer, 1)).isEqualTo(Errors.INVALID_PRODUCER_EPOCH);
     }
 
-
     /// Commits a transaction that writes to the topics, and writes to them in the next one.
     private ProducerEpoch inSecondTransaction(String... topics) {
         var first = begin();

@@ -172,7 +172,8 @@ class ShareGroupTest {
         var topics = IntStream.range(0, 50).mapToObj(i -> i + "x".repeat(30_000)).toList();
         int fitting = GroupCommand.COMPRESSIBLE_BYTES_MAX / (50 * 30_002);
 
-        var errors = IntStream.rangeClosed(0, fitting)
+        var errors =
+                IntStream.rangeClosed(0, fitting)
                         .mapToObj(i ->
                                 group.heartbeat(
                                                 new ShareHeartbeat(

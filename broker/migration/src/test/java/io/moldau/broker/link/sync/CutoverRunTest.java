@@ -34,7 +34,11 @@ class CutoverRunTest {
     private void begin(Cutover.Builder cutover) {
         cutover.setDeadlineMs(cluster.clock.wallMs() + TIMEOUT_MS);
         cluster.change(LinkChange.newBuilder().setBeginCutover(cutover));
-        run = new CutoverRun(cluster.controller(), new TopicSync(cluster.controller()), link().getCutoverId());
+        run =
+                new CutoverRun(
+                        cluster.controller(),
+                        new TopicSync(cluster.controller()),
+                        link().getCutoverId());
     }
 
     private void beginReturn(List<Subject> accepted) {
