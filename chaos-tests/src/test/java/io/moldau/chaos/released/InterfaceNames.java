@@ -27,6 +27,10 @@ final class InterfaceNames {
     private static final Pattern METRIC_NAME = Pattern.compile("^[\\w:]+");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*+\"");
 
+    /// The undocumented columns that the changelog lists as removed. They have no position.
+    private static final Set<String> REMOVED_COLUMNS =
+            Set.of("/clients: tells", "/segments?topic=orders: why");
+
     private final Map<Kind, Set<String>> names = new EnumMap<>(Kind.class);
 
     Set<String> of(Kind kind) {
@@ -55,8 +59,11 @@ final class InterfaceNames {
     /// Adds each column with its position, because some clients select columns by position.
     void addColumns(String route, String tabSeparated) {
         var header = tabSeparated.lines().findFirst().orElseThrow().split("\t", -1);
-        for (int i = 0; i < header.length; i++) {
-            of(Kind.COLUMN).add("%s: %s %s".formatted(route, i, header[i]));
+        int position = 0;
+        for (var column : header) {
+            if (!REMOVED_COLUMNS.contains(route + ": " + column)) {
+                of(Kind.COLUMN).add("%s: %s %s".formatted(route, position++, column));
+            }
         }
     }
 

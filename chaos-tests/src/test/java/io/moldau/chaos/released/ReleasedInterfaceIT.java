@@ -42,6 +42,29 @@ class ReleasedInterfaceIT {
     private static final int EXIT_CHECK_FAILED = 13;
     private static final String PASSWORD = "password-of-alice";
 
+    /// The undocumented second names that the changelog lists as removed.
+    private static final Set<String> REMOVED_FIELDS =
+            Set.of(
+                    "acls denials: []/times",
+                    "acls denials: []/why",
+                    "acls explain --principal alice --operation Read --topic orders: []/why",
+                    "clients --seconds 0.1: []/tells",
+                    "cluster info: /nodesWithoutAccessRules",
+                    "cluster quorum: []/logEnd",
+                    "cluster upgrade status: []/inUse",
+                    "cluster upgrade status: []/knows",
+                    "groups explain billing: []/causes[]/kind",
+                    "groups explain billing: []/causes[]/why",
+                    "groups explain billing: []/stoodStillMs",
+                    "groups history billing --partitions: []/place",
+                    "groups history billing: []/place",
+                    "groups history billing: []/readSince",
+                    "nodes list: []/leads",
+                    "nodes list: []/role",
+                    "top --seconds 0.2: /nodes[]/state",
+                    "topics describe orders: []/durable",
+                    "topics explain orders: []/why");
+
     private static final List<String> QUERIES =
             List.of(
                     "topics list",
@@ -53,7 +76,7 @@ class ReleasedInterfaceIT {
                     "groups history billing",
                     "groups history billing --partitions",
                     "groups reset-offsets billing --to earliest",
-                    "groups reset-offsets billing --to was@2999-01-01T00:00:00Z",
+                    "groups reset-offsets billing --to history@2999-01-01T00:00:00Z",
                     "consume orders --count 1",
                     "configs describe topic orders",
                     "cluster info",
@@ -162,6 +185,7 @@ class ReleasedInterfaceIT {
             for (var kind : Kind.values()) {
                 var missing = new TreeSet<>(released.of(kind));
                 missing.removeAll(current.of(kind));
+                missing.removeAll(REMOVED_FIELDS);
                 softly.assertThat(released.of(kind)).as("released: %s", kind).isNotEmpty();
                 softly.assertThat(missing).as("missing: %s", kind).isEmpty();
             }
