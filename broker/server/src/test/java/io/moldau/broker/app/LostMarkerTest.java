@@ -111,6 +111,8 @@ class LostMarkerTest {
         assertThat(nodes.clients().readCommitted().read(name))
                 .extracting(record -> record.value())
                 .containsExactly("first");
+        // The search is repeated only in a new leader epoch.
+        assertThat(nodes.node(1).image().partition(name.topic(), CUT).leaderEpoch()).isPositive();
     }
 
     private void createTopic(Case each, int replicas) throws Exception {

@@ -21,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +47,9 @@ public final class TransactionAppender {
     /// The log end offset at which the metadata last had no transaction in this partition.
     private long stableEndOffset = -1;
 
-    /// The leader epoch and the log that were searched for lost markers. A log loses records only
-    /// between two epochs, or when it is opened again after a failure, after which the only replica
-    /// of a partition can continue in the same epoch.
+    /// The leader epoch in which the log was searched for lost markers. A log that is opened again
+    /// without a committed record gets a new epoch, even if it is the only replica.
     private int restoredLeaderEpoch = -1;
-
-    private @Nullable PartitionLog restoredLog;
 
     /// @param image supplies an image that is at least as new as any response that this node has
     ///   sent
@@ -252,10 +248,10 @@ public final class TransactionAppender {
     /// Must precede each batch and marker. If a producer keeps its epoch, they would otherwise add
     /// the records whose marker is lost to its next transaction.
     private void restoreLostMarkers() {
-        var log = replica.logHandle().log();
-        if (restoredLeaderEpoch == replica.leaderEpoch() && log.equals(restoredLog)) {
+        if (restoredLeaderEpoch == replica.leaderEpoch()) {
             return;
         }
+        var log = replica.logHandle().log();
         var current = image.get();
         // Loads the producer state.
         if (log.transactions().firstOpenOffset() < log.logEndOffset()) {
@@ -264,7 +260,6 @@ public final class TransactionAppender {
         }
         if (hasThisLeadership(current)) {
             restoredLeaderEpoch = replica.leaderEpoch();
-            restoredLog = log;
         }
     }
 
