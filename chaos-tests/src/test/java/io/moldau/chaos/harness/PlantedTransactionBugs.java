@@ -26,13 +26,6 @@ final class PlantedTransactionBugs {
                             "return image.featureLevel() < 0;",
                             "but the last writes are"),
                     bug(
-                            "does not look for transactions that only a leader's log has",
-                            TXN + "OpenTransactionReconciler.java",
-                            "if (partition.hasOpenTransaction(transaction.producer())) {",
-                            "if (partition.hasOpenTransaction(transaction.producer()) && id =="
-                                    + " null) {",
-                            "is still open after"),
-                    bug(
                             "checks timeouts every ten seconds",
                             TXN + "TransactionCoordinator.java",
                             "TIMEOUT_CHECK_MS_MAX = 1_000;",

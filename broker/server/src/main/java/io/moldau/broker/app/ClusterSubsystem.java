@@ -13,6 +13,7 @@ import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.metrics.PartitionChangeCounters;
 import io.moldau.broker.metrics.QuorumMetrics;
 import io.moldau.broker.metrics.StallMetrics;
+import io.moldau.metadata.MinimumLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -49,11 +50,16 @@ record ClusterSubsystem(
 
     @Override
     public List<ProblemSource> problems() {
-        return List.of((_, problems) ->
-                node.quorum()
-                        .divergence()
-                        .ifPresent(
-                                text -> problems.add(ProblemKind.METADATA_DIVERGED, null, text)));
+        return List.of(
+                (_, problems) ->
+                        node.quorum()
+                                .divergence()
+                                .ifPresent(text ->
+                                        problems.add(ProblemKind.METADATA_DIVERGED, null, text)),
+                (_, problems) ->
+                        MinimumLevel.problem(node.quorum().image())
+                                .ifPresent(text ->
+                                        problems.add(ProblemKind.BELOW_MINIMUM_LEVEL, null, text)));
     }
 
     @Override

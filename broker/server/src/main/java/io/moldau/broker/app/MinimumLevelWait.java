@@ -49,7 +49,7 @@ final class MinimumLevelWait {
                                 ? LOGGER.atInfo()
                                 : LOGGER.atWarn())
                         .addKeyValue("reason", problem)
-                        .log("not serving clients: waiting for the minimum feature level");
+                        .log("waiting for the minimum feature level; clients are rejected");
             }
         }
     }

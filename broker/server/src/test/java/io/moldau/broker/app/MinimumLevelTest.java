@@ -81,6 +81,8 @@ class MinimumLevelTest {
     void servesAtTheMinimumLevelOnceTheLostNodeIsRemoved() {
         try (var node = openWithOldNode(false)) {
             CommandResult.of("nodes list -b " + address).assertSuccess();
+            assertThat(CommandResult.of("cluster health -b " + address).text())
+                    .contains(MinimumLevel.UPGRADE_STEP);
 
             CommandResult.of("nodes remove 2 --force -b " + address).assertSuccess();
 

@@ -126,14 +126,10 @@ public final class TransactionAtomicityChecker {
     /// leader.
     private boolean hasLostMarker(Origin batch) {
         var decision = decisions.get(batch.transaction());
-        boolean isLost =
-                decision != null
-                        && openAtUncleanElections(
-                                        batch.logIndex(), batch.producer(), decision.index())
-                                .anyMatch(last ->
-                                        last != null && last.transaction() == batch.transaction());
-        cluster.context().mark(Mark.KEPT_EPOCH_LOSES_MARKER, isLost);
-        return isLost;
+        return decision != null
+                && openAtUncleanElections(batch.logIndex(), batch.producer(), decision.index())
+                        .anyMatch(
+                                last -> last != null && last.transaction() == batch.transaction());
     }
 
     /// A log that has just been opened has not loaded its producers, and one whose records were
@@ -248,6 +244,7 @@ public final class TransactionAtomicityChecker {
         var withVisibleRecords = new HashSet<Integer>();
         var invisible = new LinkedHashMap<SentRecord, Origin>();
         sent.forEach((record, origin) -> {
+            cluster.context().mark(Mark.KEPT_EPOCH_LOSES_MARKER, hasLostMarker(origin));
             if (record.logIndex() < replays.size() && !isExempt(origin)) {
                 if (replays.get(record.logIndex()).isVisible(record.value())) {
                     withVisibleRecords.add(origin.transaction());

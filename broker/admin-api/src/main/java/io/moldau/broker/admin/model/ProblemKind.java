@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 /// The kinds of problems, the most severe first. The names and the checks are a public interface.
 public enum ProblemKind {
     NO_CONTROLLER(Severity.CRITICAL, Health.UNAVAILABLE, "controller"),
+    BELOW_MINIMUM_LEVEL(Severity.CRITICAL, Health.UNAVAILABLE, "feature-level"),
     OFFLINE_PARTITIONS(Severity.CRITICAL, Health.UNAVAILABLE, "offline-partitions"),
     UNDER_MIN_ISR(Severity.CRITICAL, Health.UNAVAILABLE, "under-min-isr-partitions"),
     METADATA_DIVERGED(Severity.CRITICAL, Health.DEGRADED, "metadata"),
