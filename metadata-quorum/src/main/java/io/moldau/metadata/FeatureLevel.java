@@ -31,9 +31,6 @@ public enum FeatureLevel {
     /// epoch.
     ORDERED_TRANSACTIONS(5),
 
-    /// Replication streams per shard, in plain frames instead of gRPC calls.
-    SHARD_STREAMS(6),
-
     /// Cluster links, which copy topics from another cluster.
     CLUSTER_LINKS(6),
     /// [ImportCommand], which creates a cluster from the directories of a stopped Kafka.
