@@ -146,7 +146,7 @@ class MutantTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = Mode.EXCLUDE, names = "IGNORES_PINS") // In NamedScenarioTest.
     void detectsBackupMutant(BackupMutant mutant) {
         assertThat(assertDetected(mutant, OptionalWorkload.BACKUPS::isIn))
                 .contains(mutant.violation());

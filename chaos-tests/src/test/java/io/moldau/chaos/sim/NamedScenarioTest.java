@@ -88,6 +88,16 @@ class NamedScenarioTest {
         assertThat(failure).get().asString().contains("is eligible to lead");
     }
 
+    @Test
+    @Tag(Tier.FULL)
+    void detectsTheDeletionOfASegmentThatABackupNeeds() {
+        var mutant = BackupMutant.IGNORES_PINS;
+
+        var failure = firstFailure(NamedScenario.BACKUPS_WHILE_TIERING_IS_DISABLED, mutant);
+
+        assertThat(failure).get().asString().contains(mutant.violation());
+    }
+
     private static Optional<String> firstFailure(NamedScenario named, MutationHooks mutant) {
         return named.runs()
                 .limit(RUNS_MAX)
