@@ -5,7 +5,6 @@ import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
 import io.moldau.metadata.MinimumLevel;
-import io.moldau.metadata.NodeImage;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,9 +17,8 @@ final class FeatureFinalizer {
     private static final Object SUBJECT = "feature level";
     private static final int NONE = -1;
 
-    /// How long a new cluster waits for the registration of all members, with which it goes
-    /// straight to its final level. They have just bootstrapped it, so only a failure takes this
-    /// long.
+    /// How long a new cluster waits for the registration of all members, of which one may run the
+    /// last release. They have just bootstrapped it, so only a failure takes this long.
     static final long INITIAL_MEMBERS_TIMEOUT_MS = 20_000;
 
     private final ControllerSettings settings;
@@ -68,17 +66,25 @@ final class FeatureFinalizer {
     }
 
     private int dueLevel(ClusterImage image, long candidateAgeMs) {
+        int registered = levelOfRegisteredNodes(image);
+        if (registered < FeatureLevel.MINIMUM) {
+            return NONE;
+        }
+        if (hasNoUpgradeToUndo(image)) {
+            boolean awaitsMembers =
+                    candidateLevel == NONE && candidateAgeMs < INITIAL_MEMBERS_TIMEOUT_MS;
+            return awaitsMembers ? NONE : registered;
+        }
         boolean delayElapsed =
                 settings.finalizeAfterMs() >= 0 && candidateAgeMs >= settings.finalizeAfterMs();
-        if (candidateLevel >= FeatureLevel.MINIMUM && (delayElapsed || image.isNew())) {
-            return candidateLevel;
-        }
-        boolean awaitsMembers = image.isNew() && candidateAgeMs < INITIAL_MEMBERS_TIMEOUT_MS;
-        return awaitsMembers
-                        || image.nodes().isEmpty()
-                        || !MinimumLevel.outdatedNodes(image).isEmpty()
-                ? NONE
-                : FeatureLevel.MINIMUM;
+        return delayElapsed && candidateLevel != NONE ? candidateLevel : FeatureLevel.MINIMUM;
+    }
+
+    /// A cluster without a topic at the initial level is new, also if a node has restarted.
+    private static boolean hasNoUpgradeToUndo(ClusterImage image) {
+        return image.isNew()
+                || (image.featureLevel() == FeatureLevel.INITIAL.number()
+                        && image.topics().isEmpty());
     }
 
     /// Returns the highest level that all nodes support, provided that every quorum member has
@@ -87,11 +93,13 @@ final class FeatureFinalizer {
         boolean allRegistered =
                 Stream.concat(membership.voters().stream(), membership.observers().stream())
                         .allMatch(member -> MemberHealth.isRegistered(member, image));
-        int lowest =
-                image.nodes().values().stream()
-                        .mapToInt(NodeImage::featureLevel)
-                        .min()
-                        .orElse(NONE);
-        return allRegistered ? Math.min(lowest, FeatureLevel.NEWEST) : NONE;
+        return allRegistered ? levelOfRegisteredNodes(image) : NONE;
+    }
+
+    private static int levelOfRegisteredNodes(ClusterImage image) {
+        return image.nodes().values().stream()
+                .mapToInt(node -> Math.min(node.featureLevel(), FeatureLevel.NEWEST))
+                .min()
+                .orElse(NONE);
     }
 }

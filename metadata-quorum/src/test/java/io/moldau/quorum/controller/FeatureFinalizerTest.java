@@ -39,6 +39,15 @@ class FeatureFinalizerTest extends ControllerFixture {
     }
 
     @Test
+    void aRestartBeforeTheFirstRaiseDoesNotDelayIt() {
+        elected(restarted(3));
+
+        advance(100);
+
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.NEWEST);
+    }
+
+    @Test
     void requiresTheFinalizedLevelOnce() {
         elected(named(Images.cluster(3)));
 
@@ -100,7 +109,7 @@ class FeatureFinalizerTest extends ControllerFixture {
     }
 
     @Test
-    void aNewClusterWaitsForAMemberThatHasNotRegisteredAndThenGetsTheMinimum() {
+    void aNewClusterWaitsForAMemberThatHasNotRegisteredAndThenGetsTheLatestLevel() {
         image = named(Images.cluster(2));
         var members =
                 List.of(
@@ -113,6 +122,6 @@ class FeatureFinalizerTest extends ControllerFixture {
         assertThat(committed).doesNotHaveAnyElementsOfTypes(RaiseFeatureLevel.class);
         advance(FeatureFinalizer.INITIAL_MEMBERS_TIMEOUT_MS);
 
-        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.NEWEST);
     }
 }
