@@ -31,10 +31,6 @@ record FilledLog(Path root, int records, int batchBytes, long endOffset, long fi
         return new FilledLog(root, records, batchBytes, end, firstMs);
     }
 
-    Path partitionDirectory() {
-        return root.resolve(MoldauLog.PARTITION.toString());
-    }
-
     /// Deletes the indexes, checkpoints and clean shutdown marker, so that opening the log requires
     /// a full recovery.
     void deleteAllButRecords() {

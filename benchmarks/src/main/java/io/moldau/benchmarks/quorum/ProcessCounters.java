@@ -16,11 +16,9 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ProcessCounters {
     private static final Pattern SENT = Pattern.compile("bytes_sent:(\\d+)");
-    private static final Pattern RECEIVED = Pattern.compile("bytes_received:(\\d+)");
 
     private final Map<String, Long> cpuNanos = new HashMap<>();
     private final Map<String, Long> sent = new HashMap<>();
-    private final Map<String, Long> received = new HashMap<>();
     private long readAtNanos;
 
     private ProcessCounters() {}
@@ -53,7 +51,6 @@ public final class ProcessCounters {
             var local = columns[3];
             if (isCounted.test(Integer.parseInt(local.substring(local.lastIndexOf(':') + 1)))) {
                 counters.sent.put(local + columns[4], counter(SENT, line));
-                counters.received.put(local + columns[4], counter(RECEIVED, line));
             }
         }
         return counters;
@@ -85,10 +82,6 @@ public final class ProcessCounters {
 
     public double sentBytesSince(ProcessCounters earlier) {
         return increase(earlier.sent, sent);
-    }
-
-    public double receivedBytesSince(ProcessCounters earlier) {
-        return increase(earlier.received, received);
     }
 
     private static double increase(Map<String, Long> before, Map<String, Long> after) {

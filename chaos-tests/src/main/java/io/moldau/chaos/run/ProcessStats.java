@@ -38,11 +38,6 @@ public record ProcessStats(long residentBytes, long peakResidentBytes, int threa
                 .toMillis();
     }
 
-    /// Returns the resident set size. Unlike [#of], it works for a process of another user.
-    public static long residentBytesOf(long pid) throws IOException {
-        return field(Files.readString(Path.of("/proc/" + pid + "/status")), "VmRSS:") * 1024;
-    }
-
     /// Returns true if a signal has stopped every thread, or if the system does not report that.
     static boolean isStopped(long pid) {
         try (var threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {

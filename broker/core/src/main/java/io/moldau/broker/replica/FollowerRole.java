@@ -183,7 +183,6 @@ final class FollowerRole implements ReplicaRole, FollowerPartition {
                         update.getLeaderEpoch(),
                         update.getHighWatermark(),
                         update.getLogStartOffset(),
-                        update.getLogEndOffset(),
                         update.getExpiredUpTo(),
                         records));
     }

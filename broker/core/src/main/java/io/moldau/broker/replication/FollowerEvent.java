@@ -28,7 +28,6 @@ public sealed interface FollowerEvent {
 
     /// An update from the leader, with or without records.
     ///
-    /// @param leaderEndOffset the leader's log end offset
     /// @param expiredUpTo the leader's [ReplicaLog#expiredUpTo()]
     /// @param records whole batches that continue the log; valid until the effects of this step
     ///   have been performed
@@ -37,7 +36,6 @@ public sealed interface FollowerEvent {
             int leaderEpoch,
             long highWatermark,
             long logStartOffset,
-            long leaderEndOffset,
             long expiredUpTo,
             ByteBuffer records)
             implements FollowerEvent {}

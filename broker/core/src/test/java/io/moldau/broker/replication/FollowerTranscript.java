@@ -52,26 +52,24 @@ final class FollowerTranscript extends Transcript {
                 });
     }
 
-    /// Parses `received SESSION LEADER_EPOCH committed N start N end N records EPOCHS`.
+    /// Parses `received SESSION LEADER_EPOCH committed N start N expired N records EPOCHS`.
     private static FollowerEvent received(Scanner arguments) {
         long session = arguments.nextLong();
         int epoch = arguments.nextInt();
         long committed = 0;
         long start = 0;
-        long end = 0;
         long expired = 0;
         var records = ByteBuffer.allocate(0);
         while (arguments.hasNext()) {
             switch (arguments.next()) {
                 case "committed" -> committed = arguments.nextLong();
                 case "start" -> start = arguments.nextLong();
-                case "end" -> end = arguments.nextLong();
                 case "expired" -> expired = arguments.nextLong();
                 case "records" -> records = records(arguments);
                 default -> throw new IllegalArgumentException();
             }
         }
-        return new FollowerEvent.Received(session, epoch, committed, start, end, expired, records);
+        return new FollowerEvent.Received(session, epoch, committed, start, expired, records);
     }
 
     private static ByteBuffer records(Scanner arguments) {

@@ -118,9 +118,3 @@ export function words(identifier) {
 export function pascalCase(identifier) {
   return identifier.split("_").map(words).join("");
 }
-
-/** @param {(number | null)[]} values */
-export function sum(values) {
-  const known = values.filter((value) => value !== null);
-  return known.length === 0 ? null : known.reduce((total, value) => total + value, 0);
-}
