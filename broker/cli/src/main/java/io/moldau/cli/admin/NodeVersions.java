@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.jspecify.annotations.Nullable;
 
-/// The versions and commits that the nodes report. Kafka and Moldau 0.1.0 report none.
+/// The versions and commits that the nodes report. Kafka reports none.
 ///
 /// @param configs the settings of each node, by node id
 record NodeVersions(Map<Integer, Config> configs) {
@@ -59,8 +59,6 @@ record NodeVersions(Map<Integer, Config> configs) {
 
     private static String buildOf(Config config) {
         var version = valueOf(config, BuildInfo.VERSION_ENTRY);
-        return version == null
-                ? "a version before 0.2.0"
-                : "%s (%s)".formatted(version, valueOf(config, BuildInfo.COMMIT_ENTRY));
+        return "%s (%s)".formatted(version, valueOf(config, BuildInfo.COMMIT_ENTRY));
     }
 }

@@ -40,17 +40,21 @@ class ClusterInfoTest {
         var upgraded =
                 new Config(
                         List.of(
-                                new ConfigEntry("build.version", "0.2.0"),
+                                new ConfigEntry("build.version", "0.6.0"),
                                 new ConfigEntry("build.commit", "1a2b3c4d")));
+        var previous =
+                new Config(
+                        List.of(
+                                new ConfigEntry("build.version", "0.5.0"),
+                                new ConfigEntry("build.commit", "5e6f7a8b")));
 
         var versions =
-                new NodeVersions(
-                        new TreeMap<>(Map.of(1, upgraded, 2, upgraded, 3, new Config(List.of()))));
+                new NodeVersions(new TreeMap<>(Map.of(1, upgraded, 2, upgraded, 3, previous)));
 
-        assertThat(versions.commits()).isEqualTo("1a2b3c4d");
+        assertThat(versions.commits()).isEqualTo("1a2b3c4d,5e6f7a8b");
         assertThat(versions.notice())
                 .contains(
-                        "The nodes run different builds: 0.2.0 (1a2b3c4d) on node 1, 2; a version before 0.2.0 on node 3.");
+                        "The nodes run different builds: 0.6.0 (1a2b3c4d) on node 1, 2; 0.5.0 (5e6f7a8b) on node 3.");
     }
 
     @Test
