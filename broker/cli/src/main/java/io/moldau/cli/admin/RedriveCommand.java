@@ -54,14 +54,14 @@ final class RedriveCommand extends AdminCommand {
             paramLabel = "send|skip",
             description =
                     "what to do with the last records of an interrupted run if it is no longer known whether they were sent")
-    private RedriveRun.Unconfirmed unconfirmed;
+    private RedriveRun.Choice unconfirmed;
 
     @Option(
             names = "--unverified",
             paramLabel = "send|skip",
             description =
                     "what to do with dead letters that have no topic id and no copy, as from Kafka; if their topic was recreated, send sends other records")
-    private RedriveRun.Unverified onUnverified;
+    private RedriveRun.Choice onUnverified;
 
     /// The counts of one source partition.
     private static final class Counts {
@@ -150,14 +150,12 @@ final class RedriveCommand extends AdminCommand {
                     "Skipped %s that an interrupted run %s sent."
                             .formatted(
                                     Words.count(alreadySent, "record"),
-                                    unconfirmed == RedriveRun.Unconfirmed.SKIP
-                                            ? "may have"
-                                            : "has"));
+                                    unconfirmed == RedriveRun.Choice.SKIP ? "may have" : "has"));
         }
         if (counts.values().stream().anyMatch(each -> each.unavailable > 0)) {
             printNotice(
                     "Unavailable records are skipped: the group has no offsets for their topic, or their partition no longer has them and their dead letters have no copy."
-                            + (onUnverified == RedriveRun.Unverified.SKIP
+                            + (onUnverified == RedriveRun.Choice.SKIP
                                     ? " They include those of --unverified skip."
                                     : ""));
         }

@@ -101,7 +101,7 @@ final class BatchSender {
                                     options.topic(),
                                     SuggestedCommands.operand(options.group(), "GROUP")));
         }
-        if (options.unconfirmed() == RedriveRun.Unconfirmed.SKIP) {
+        if (options.unconfirmed() == RedriveRun.Choice.SKIP) {
             records.clear();
         }
     }

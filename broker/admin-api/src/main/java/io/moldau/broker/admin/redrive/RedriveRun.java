@@ -32,16 +32,8 @@ public final class RedriveRun {
     /// A step starts no further read after this time.
     private static final long READ_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
-    /// What to do with the records of an interrupted run if it is no longer known whether they have
-    /// arrived.
-    public enum Unconfirmed {
-        SEND,
-        SKIP
-    }
-
-    /// What to do with a dead letter that does not [identify][DeadLetter#identifiesRecord()] its
-    /// record.
-    public enum Unverified {
+    /// What to do with a record that may be a duplicate, or not the one that was meant.
+    public enum Choice {
         SEND,
         SKIP
     }
@@ -50,15 +42,17 @@ public final class RedriveRun {
     /// @param includesHandled whether to start before the dead letters that earlier runs have
     ///   handled
     /// @param execute false to count the records without any change
-    /// @param unconfirmed null to fail at such records
-    /// @param unverified null to fail at such dead letters, or to count them without `execute`
+    /// @param unconfirmed for the records of an interrupted run if it is no longer known whether
+    ///   they have arrived; null to fail at them
+    /// @param unverified for the dead letters that do not [identify][DeadLetter#identifiesRecord()]
+    ///   their record; null to fail at them, or to count them without `execute`
     public record Options(
             String group,
             String topic,
             boolean includesHandled,
             boolean execute,
-            @Nullable Unconfirmed unconfirmed,
-            @Nullable Unverified unverified) {}
+            @Nullable Choice unconfirmed,
+            @Nullable Choice unverified) {}
 
     /// The counts are by the partition of the record.
     ///
@@ -257,7 +251,7 @@ public final class RedriveRun {
                                     record.topic(),
                                     SuggestedCommands.operand(options.group(), "GROUP")));
         }
-        return options.unverified() == Unverified.SKIP ? null : record;
+        return options.unverified() == Choice.SKIP ? null : record;
     }
 
     /// Adds the dead letters of the attempt to the batch, and returns the offset after them.
