@@ -1,7 +1,7 @@
 package io.moldau.peer;
 
+import io.moldau.env.Clock;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// The delays between attempts to reach a node. A delay is an eighth of the time for which the
@@ -18,17 +18,13 @@ public final class Backoff {
     private long failingSinceMs;
 
     public Backoff(long delayMsMin, long delayMsMax) {
-        this(delayMsMin, delayMsMax, Backoff::monotonicMs);
+        this(delayMsMin, delayMsMax, Clock.system()::monotonicMs);
     }
 
     Backoff(long delayMsMin, long delayMsMax, LongSupplier nowMs) {
         this.delayMsMin = delayMsMin;
         this.delayMsMax = delayMsMax;
         this.nowMs = nowMs;
-    }
-
-    static long monotonicMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /// Records a failed attempt, and returns the delay before the next one.

@@ -4,6 +4,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -105,7 +106,8 @@ public final class PeerChannels implements AutoCloseable {
     }
 
     private ReconnectDelay delayOf(HostPort address) {
-        return delays.computeIfAbsent(address, _ -> new ReconnectDelay(Backoff::monotonicMs));
+        return delays.computeIfAbsent(
+                address, _ -> new ReconnectDelay(Clock.system()::monotonicMs));
     }
 
     /// Opens a [FrameConnection] to `address` on `loop`. It does not reconnect, and the listener

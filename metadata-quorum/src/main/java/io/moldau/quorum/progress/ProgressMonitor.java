@@ -1,5 +1,6 @@
 package io.moldau.quorum.progress;
 
+import io.moldau.env.Clock;
 import io.moldau.env.DurableFiles;
 import io.moldau.env.Tasks;
 import io.moldau.quorum.progress.ProgressTracker.Sample;
@@ -55,7 +56,7 @@ public final class ProgressMonitor implements AutoCloseable {
     /// Returns the duration of this node's current stall, or 0.
     public long stalledMs() {
         long sinceMs = samplingSinceMs;
-        long blockedMs = sinceMs == NOT_SAMPLING ? 0 : nowMs() - sinceMs;
+        long blockedMs = sinceMs == NOT_SAMPLING ? 0 : Clock.system().monotonicMs() - sinceMs;
         return sampledStallMs + (blockedMs < ProgressTracker.SAMPLE_INTERVAL_MS ? 0 : blockedMs);
     }
 
@@ -95,7 +96,7 @@ public final class ProgressMonitor implements AutoCloseable {
     }
 
     private void write(CompletableFuture<Void> result) {
-        long startMs = nowMs();
+        long startMs = Clock.system().monotonicMs();
         try {
             var file = directory.resolve(WRITE_CHECK_FILE);
             DurableFiles.write(file, "This file tests the disk, and may be deleted.\n");
@@ -109,14 +110,14 @@ public final class ProgressMonitor implements AutoCloseable {
     }
 
     private synchronized void onWriteChecked(long startMs) {
-        long endMs = nowMs();
+        long endMs = Clock.system().monotonicMs();
         tracker.onStall(endMs - startMs, endMs);
         writeCheck = null;
     }
 
     private void run(Consumer<VoterProgress> listener) {
         while (!closed) {
-            long startMs = nowMs();
+            long startMs = Clock.system().monotonicMs();
             samplingSinceMs = startMs;
             onSample(sampler.get(), startMs);
             Tasks.runSafely(
@@ -129,16 +130,12 @@ public final class ProgressMonitor implements AutoCloseable {
     }
 
     private synchronized void onSample(Sample sample, long startMs) {
-        long endMs = nowMs();
+        long endMs = Clock.system().monotonicMs();
         last = sample;
         tracker.onStall(endMs - startMs, endMs);
         tracker.onSample(sample, endMs);
         sampledStallMs = tracker.stalledMs();
         samplingSinceMs = NOT_SAMPLING;
-    }
-
-    static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.moldau.quorum.progress;
 
+import io.moldau.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ public final class StalledLeaderReplacer {
     private final Supplier<List<Voter>> voters;
     private final Consumer<VoterProgress> startElection;
     private final AtomicBoolean polling = new AtomicBoolean();
-    private volatile long nextPollMs = ProgressMonitor.nowMs();
+    private volatile long nextPollMs = Clock.system().monotonicMs();
     private volatile long loggedTerm = -1;
 
     /// @param voters returns all voters, or none if this node is not one of them
@@ -52,7 +53,7 @@ public final class StalledLeaderReplacer {
     /// Handles a new sample of this node's progress. Does not block.
     public void onProgress(VoterProgress own) {
         long stalledMs = own.leaderStalledMs();
-        long nowMs = ProgressMonitor.nowMs();
+        long nowMs = Clock.system().monotonicMs();
         if (stalledMs < timeoutMs / 2 || nowMs - nextPollMs < 0) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.moldau.quorum.session;
 
+import io.moldau.env.Clock;
 import io.moldau.env.FailureCauses;
 import io.moldau.env.RepetitionLimiter;
 import io.moldau.env.Tasks;
@@ -131,7 +132,7 @@ public final class NodeSession implements AutoCloseable {
                                 node.visibleIndex(),
                                 wantsShutdown,
                                 new ProgressReport(
-                                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                                        Clock.system().monotonicMs(),
                                         quorum.stalledMs(),
                                         directories,
                                         syncTimes),

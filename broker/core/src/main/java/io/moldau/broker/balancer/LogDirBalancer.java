@@ -5,6 +5,7 @@ import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.storage.LogDirMoveProgress;
 import io.moldau.broker.storage.LogDirMover;
+import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
@@ -40,7 +41,7 @@ public final class LogDirBalancer implements AutoCloseable {
     private final ScheduledExecutorService thread = DaemonThreads.scheduler("log-dir-balancer");
 
     private final Map<TopicPartition, Long> movedAtMs = new HashMap<>();
-    private long idleAtMs = nowMs();
+    private long idleAtMs = Clock.system().monotonicMs();
 
     /// The last move that this class has requested.
     private @Nullable Request requested;
@@ -67,7 +68,7 @@ public final class LogDirBalancer implements AutoCloseable {
 
     private void tick() {
         var settings = BalancerConfig.read(config.get());
-        long nowMs = nowMs();
+        long nowMs = Clock.system().monotonicMs();
         var moves = mover.moves();
         var own =
                 moves.stream()
@@ -122,7 +123,7 @@ public final class LogDirBalancer implements AutoCloseable {
         var directory = spaces.get(move.get().targetIndex()).directory();
         var target = directory.root().toAbsolutePath();
         requested = new Request(partition, directory);
-        movedAtMs.put(partition, nowMs());
+        movedAtMs.put(partition, Clock.system().monotonicMs());
         var error =
                 mover.move(
                                 partition,
@@ -187,10 +188,6 @@ public final class LogDirBalancer implements AutoCloseable {
                         state != null
                                 && state.leader() != PartitionImage.NO_LEADER
                                 && !state.isr().contains(replicaManager.nodeId()));
-    }
-
-    private static long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     @Override
