@@ -30,11 +30,13 @@ public final class MinimumLevel {
                 .toList();
     }
 
-    /// Returns true if an outdated node is unfenced, and so may be serving clients.
-    public static boolean hasLiveOutdatedNode(ClusterImage image) {
+    /// Returns true if an unfenced node may be serving clients below the minimum level. Every
+    /// version does that supports no higher level, so also 0.5.0, which is not outdated.
+    public static boolean isServedBelowMinimum(ClusterImage image) {
         return !isReached(image)
                 && image.nodes().values().stream()
-                        .anyMatch(node -> isOutdated(node) && !node.fenced());
+                        .anyMatch(node ->
+                                node.featureLevel() <= FeatureLevel.MINIMUM && !node.fenced());
     }
 
     private static boolean isOutdated(NodeImage node) {

@@ -464,7 +464,7 @@ public final class NodeSession implements AutoCloseable {
         return !wantsShutdown
                 && self != null
                 && self.fenced()
-                && MinimumLevel.hasLiveOutdatedNode(quorum.image());
+                && MinimumLevel.isServedBelowMinimum(quorum.image());
     }
 
     private void scheduleConnect() {

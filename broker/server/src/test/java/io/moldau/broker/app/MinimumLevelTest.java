@@ -29,6 +29,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -39,6 +40,8 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Node 1 starts in a cluster at level 14, in which node 2 has last registered with that level.
 class MinimumLevelTest {
@@ -49,7 +52,7 @@ class MinimumLevelTest {
 
     @Test
     void servesNoClientsAndNamesTheMissingNode() throws Exception {
-        try (var node = openWithOldNode(false);
+        try (var node = openWithOldNode();
                 var client = new ClusterClient(Map.of("bootstrap.servers", address))) {
             await().atMost(TestNodes.TIMEOUT).until(() -> !node.image().node(1).fenced());
             var broker = client.anyBroker();
@@ -79,7 +82,7 @@ class MinimumLevelTest {
 
     @Test
     void servesAtTheMinimumLevelOnceTheLostNodeIsRemoved() {
-        try (var node = openWithOldNode(false)) {
+        try (var node = openWithOldNode()) {
             CommandResult.of("nodes list -b " + address).assertSuccess();
             assertThat(CommandResult.of("cluster health -b " + address).text())
                     .contains(MinimumLevel.UPGRADE_STEP);
@@ -92,13 +95,15 @@ class MinimumLevelTest {
         }
     }
 
-    @Test
-    void staysFencedWhileTheOldNodeIsAliveAndStopsWhileItWaits() {
+    /// A node of 0.5.0 supports the minimum level, but serves clients below it too.
+    @ParameterizedTest
+    @ValueSource(ints = {OLD_LEVEL, FeatureLevel.MINIMUM})
+    void staysFencedWhileAnEarlierVersionIsAliveAndStopsWhileItWaits(int levelOfLiveNode) {
         var waiting = new CompletableFuture<String>();
         CompletableFuture<Boolean> serving;
         try (var node =
                 openWithOldNode(
-                        true,
+                        OptionalInt.of(levelOfLiveNode),
                         InProcessNodes.OPTIONS.withOnWaiting(reason -> {
                             if (!reason.isEmpty()) {
                                 waiting.complete(reason);
@@ -112,11 +117,13 @@ class MinimumLevelTest {
         assertThat(serving.join()).isFalse();
     }
 
-    private BrokerNode openWithOldNode(boolean isAlive) {
-        return openWithOldNode(isAlive, InProcessNodes.OPTIONS);
+    private BrokerNode openWithOldNode() {
+        return openWithOldNode(OptionalInt.empty(), InProcessNodes.OPTIONS);
     }
 
-    private BrokerNode openWithOldNode(boolean isAlive, StartOptions options) {
+    /// @param levelOfLiveNode the highest level of node 3, which is unfenced; empty for no such
+    ///   node
+    private BrokerNode openWithOldNode(OptionalInt levelOfLiveNode, StartOptions options) {
         var config =
                 BrokerConfig.load(
                         SettingSources.of(
@@ -134,27 +141,31 @@ class MinimumLevelTest {
                                         "cluster.upgrade.finalize.after.ms",
                                         "-1")));
         try (var quorum = MetadataQuorum.start(QuorumConfig.of(config.quorumDir(), 1))) {
-            commit(quorum, oldRegistration());
-            commit(quorum, oldRegistration()); // A restart, after which the cluster is not new.
+            commit(quorum, registration(2, OLD_LEVEL));
+            // A restart, after which the cluster is not new.
+            commit(quorum, registration(2, OLD_LEVEL));
             commit(quorum, new RaiseFeatureLevel(quorum.image().clusterId(), OLD_LEVEL));
-            long epoch = quorum.image().node(2).nodeEpoch();
-            commit(quorum, isAlive ? new UnfenceNode(2, epoch) : new FenceNode(2, epoch));
+            commit(quorum, new FenceNode(2, quorum.image().node(2).nodeEpoch()));
+            levelOfLiveNode.ifPresent(level -> {
+                commit(quorum, registration(3, level));
+                commit(quorum, new UnfenceNode(3, quorum.image().node(3).nodeEpoch()));
+            });
         }
         return BrokerNode.open(config, List.of(), Clock.system(), options);
     }
 
-    private static RegisterNode oldRegistration() {
+    private static RegisterNode registration(int nodeId, int level) {
         var endpoint =
                 new NodeEndpoint(
                         "PLAINTEXT", "127.0.0.1", FreePorts.next(), SecurityProtocol.PLAINTEXT);
         return new RegisterNode(
-                2,
+                nodeId,
                 Uuid.randomUuid(),
-                new Uuid(2, 2),
+                new Uuid(nodeId, nodeId),
                 List.of(endpoint),
                 null,
                 null,
-                OLD_LEVEL,
+                level,
                 Long.MAX_VALUE,
                 true);
     }
