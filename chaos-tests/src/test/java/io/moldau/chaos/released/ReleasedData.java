@@ -1,5 +1,11 @@
 package io.moldau.chaos.released;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import org.awaitility.core.ConditionTimeoutException;
+import io.moldau.chaos.run.BrokerProcess;
+import java.time.Duration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +76,27 @@ public final class ReleasedData {
     static final String LEVEL_10_KEY = "the key of the released level-10 backups";
 
     private ReleasedData() {}
+
+    /// Starts a node, and waits until it serves clients.
+    public static BrokerProcess start(BrokerProcess.Launch launch) {
+        var node = BrokerProcess.start(launch);
+        try {
+            awaitServing(node);
+            return node;
+        } catch (ConditionTimeoutException e) {
+            node.kill();
+            throw e;
+        }
+    }
+
+    /// A node on old data responds to [BrokerProcess#awaitServing()] before its level is raised.
+    static void awaitServing(BrokerProcess node) {
+        await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(node.logText()).contains(" serving version="));
+    }
 
     /// @param target the data directory to create
     public static void unpack(String name, Path target) throws IOException {

@@ -60,7 +60,7 @@ class ReleasedDataIT {
         var launch = launchOn(fixture);
 
         // when
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
             // then
             assertThat(admin.describeCluster().clusterId().get()).isEqualTo(CLUSTER_ID);
@@ -99,7 +99,7 @@ class ReleasedDataIT {
         var launch = launchOn("transactions");
 
         // when
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
             commitOnePayment(broker);
 
@@ -117,7 +117,7 @@ class ReleasedDataIT {
         var launch = launchOn("level-4");
 
         // when
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
 
             // then
@@ -143,7 +143,7 @@ class ReleasedDataIT {
                                 "allow.everyone.if.no.acl.found=true");
 
         // when
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
             // then
             assertLevel5Groups(admin);
@@ -168,7 +168,7 @@ class ReleasedDataIT {
         var linked = new TopicPartition("linked", 0);
 
         // when
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
             // then
             assertThat(read(broker, new TopicPartition("imported", 0)))
@@ -197,7 +197,7 @@ class ReleasedDataIT {
         var first = new TopicPartition("first", 0);
 
         // when
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
             CliInvocation.run("topics", "undelete", "first", "-b", broker.bootstrap());
             CliInvocation.run("topics", "undelete", "second", "-b", broker.bootstrap());
@@ -231,7 +231,7 @@ class ReleasedDataIT {
         var launch = launchOn("level-8");
 
         // when
-        try (var broker = BrokerProcess.start(launch)) {
+        try (var broker = ReleasedData.start(launch)) {
             // then
             assertThat(read(broker, ORDERS_0, ORDERS_1, new TopicPartition("last", 0)))
                     .extracting(ConsumerRecord::value)
@@ -255,7 +255,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker =
-                BrokerProcess.start(launch.withOverrides("remote.storage.url=" + store.toUri()))) {
+                ReleasedData.start(launch.withOverrides("remote.storage.url=" + store.toUri()))) {
             // then
             assertThat(read(broker, "read_committed", new TopicPartition("archive", 0)))
                     .extracting(ConsumerRecord::key)
@@ -273,7 +273,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker =
-                BrokerProcess.start(
+                ReleasedData.start(
                         launch.withOverrides(
                                 "remote.storage.url=" + store.toUri(), "backup.key.file=" + key))) {
             var backups =
@@ -332,7 +332,7 @@ class ReleasedDataIT {
         var launch = launchOn("level-11");
 
         // when
-        try (var broker = BrokerProcess.start(launch)) {
+        try (var broker = ReleasedData.start(launch)) {
             // then
             assertThat(read(broker, ORDERS_0))
                     .extracting(ConsumerRecord::value)
@@ -353,7 +353,7 @@ class ReleasedDataIT {
 
         // when
         try (var broker =
-                BrokerProcess.start(
+                ReleasedData.start(
                         launch.withOverrides(
                                 "remote.storage.url=" + store.toUri(), "backup.key.file=" + key))) {
             CommandResult.of("backup restore --topic archive --as second -b " + broker.bootstrap())
@@ -382,7 +382,7 @@ class ReleasedDataIT {
             })
     @Tag(Tier.FULL)
     void opensADirectoryOfALaterLevel(String name) throws Exception {
-        try (var broker = BrokerProcess.start(launchOn(name))) {
+        try (var broker = ReleasedData.start(launchOn(name))) {
             assertThat(read(broker, ORDERS_0))
                     .extracting(ConsumerRecord::value)
                     .containsExactly("a", "b");
@@ -392,7 +392,7 @@ class ReleasedDataIT {
     @Test
     @Tag(Tier.FULL)
     void replaysCommandsThatHaveRoles() throws Exception {
-        try (var broker = BrokerProcess.start(launchOn("level-15"));
+        try (var broker = ReleasedData.start(launchOn("level-15"));
                 var admin = TestClients.of(broker.bootstrap()).admin()) {
             assertThat(stateOf("t", admin)).isEqualTo(TransactionState.COMPLETE_COMMIT);
         }
@@ -406,7 +406,7 @@ class ReleasedDataIT {
                         .withOverrides(
                                 "group.consumer.session.timeout.ms=600000",
                                 "group.consumer.max.session.timeout.ms=600000");
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var client = new ClusterClient(TestClients.of(broker.bootstrap()).settings())) {
             var request = new ConsumerGroupDescribeRequestData().setGroupIds(List.of("readers"));
 
@@ -436,7 +436,7 @@ class ReleasedDataIT {
                 launchOn("level-18")
                         .withOverrides(
                                 "schema.registry.listen=127.0.0.1:" + AcceptanceSupport.freePort());
-        try (var broker = BrokerProcess.start(launch)) {
+        try (var broker = ReleasedData.start(launch)) {
             var file = Files.writeString(launch.home().resolve("new.avsc"), "\"double\"");
 
             assertThat(schemas(broker, "show", "orders-value", "1"))
@@ -462,7 +462,7 @@ class ReleasedDataIT {
     @Test
     @Tag(Tier.FULL)
     void restoresRebalancesFromTheSnapshotAndTheLog() throws Exception {
-        try (var broker = BrokerProcess.start(launchOn("level-19"))) {
+        try (var broker = ReleasedData.start(launchOn("level-19"))) {
             var result =
                     CliInvocation.run("groups", "explain", "readers", "-b", broker.bootstrap());
 

@@ -62,7 +62,7 @@ class ReleasedStoreIT {
 
     @Test
     void continuesTheStoreBeforeAndAfterFinalizationAndRestoresTheCluster() throws Exception {
-        try (var broker = BrokerProcess.start(launch);
+        try (var broker = ReleasedData.start(launch);
                 var admin = admin(broker)) {
             assertRecords(broker, "archive", 7, 20);
             assertRecords(broker, "copy", 7, 15);
@@ -116,7 +116,7 @@ class ReleasedStoreIT {
         // given
         var versions = ReleasedVersion.install("released-store");
         versions.select(Version.RELEASED);
-        try (var broker = BrokerProcess.start(launch)) {
+        try (var broker = ReleasedData.start(launch)) {
             upload(broker, 20, 25);
             run(broker, "backup create");
             assertThat(broker.stop()).isZero();

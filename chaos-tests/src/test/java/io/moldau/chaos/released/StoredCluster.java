@@ -188,15 +188,10 @@ public final class StoredCluster implements AutoCloseable {
         }
     }
 
-    /// Waits until these nodes serve clients. Below the minimum feature level, they already respond
-    /// to [BrokerProcess#awaitServing()].
+    /// Waits until these nodes serve clients.
     public void awaitServing(int... ids) {
         for (int id : ids) {
-            var ready = processes.adminUri(id).resolve("/readyz");
-            await("node %s is ready".formatted(id))
-                    .atMost(TIMEOUT)
-                    .ignoreExceptionsInstanceOf(IOException.class)
-                    .untilAsserted(() -> ready.toURL().openStream().close());
+            ReleasedData.awaitServing(node(id));
         }
     }
 

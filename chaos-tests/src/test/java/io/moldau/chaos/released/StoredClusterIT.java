@@ -2,6 +2,8 @@ package io.moldau.chaos.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import io.moldau.testing.TestClients;
 import io.moldau.chaos.cluster.ClusterView;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.metadata.FeatureLevel;
@@ -47,6 +49,7 @@ class StoredClusterIT {
                     .assertSuccess();
 
             cluster.awaitServing(1, 2);
+            electWithoutTheLostNode(cluster);
             cluster.assertIsWhole();
         }
     }
@@ -67,6 +70,17 @@ class StoredClusterIT {
 
         try (var cluster = StoredCluster.unpack("stored-current", level, archive)) {
             assertOpensWhole(cluster, level);
+        }
+    }
+
+    /// The machines have restarted, so a partition may wait for the lost node's log.
+    private static void electWithoutTheLostNode(StoredCluster cluster) {
+        try (var admin = TestClients.of(cluster.node(1).bootstrap()).admin()) {
+            for (var topic : TestClients.get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names())) {
+                if (!topic.equals("single")) {
+                    cluster.run("partitions elect %s --unclean".formatted(topic)).assertSuccess();
+                }
+            }
         }
     }
 

@@ -30,10 +30,7 @@ class FeaturesToolIT {
                         .withOverrides("cluster.upgrade.finalize.after.ms=-1");
         ReleasedData.unpack("stopped", launch.home().resolve("data"));
         var tools = new KafkaTools("4.3.1");
-        try (var broker = BrokerProcess.start(launch)) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> broker.logText().contains(" serving version="));
-
+        try (var broker = ReleasedData.start(launch)) {
             // when
             var outputs =
                     Stream.of(
