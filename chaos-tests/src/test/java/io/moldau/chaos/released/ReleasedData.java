@@ -3,13 +3,13 @@ package io.moldau.chaos.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.awaitility.core.ConditionTimeoutException;
 import io.moldau.chaos.run.BrokerProcess;
-import java.time.Duration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.zip.ZipInputStream;
+import org.awaitility.core.ConditionTimeoutException;
 
 /// Unpacks data directories of format 1 that released versions wrote.
 ///

@@ -200,7 +200,14 @@ public final class StoredCluster implements AutoCloseable {
         return CommandResult.of(line + " -b " + node(1).bootstrap());
     }
 
-    /// Asserts that the cluster has everything but `single`, and that it accepts writes.
+    void undelete() {
+        if (level >= TOPIC_TRASH) {
+            run("topics undelete deleted").assertSuccess();
+        }
+    }
+
+    /// Asserts that the cluster has everything but `single`, and that it accepts writes. A cluster
+    /// with a trash needs [#undelete()] first.
     public void assertIsWhole() throws Exception {
         var clients = TestClients.of(node(1).bootstrap());
         try (var admin = clients.admin()) {
@@ -216,7 +223,6 @@ public final class StoredCluster implements AutoCloseable {
             assertUnfinishedJobs(clients);
         }
         if (level >= TOPIC_TRASH) {
-            run("topics undelete deleted").assertSuccess();
             assertRecords("deleted", 0, 3);
         }
         if (level >= BACKUPS) {

@@ -2,14 +2,14 @@ package io.moldau.chaos.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.apache.kafka.clients.admin.ListTopicsOptions;
-import io.moldau.testing.TestClients;
 import io.moldau.chaos.cluster.ClusterView;
 import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +49,7 @@ class StoredClusterIT {
                     .assertSuccess();
 
             cluster.awaitServing(1, 2);
+            cluster.undelete();
             electWithoutTheLostNode(cluster);
             cluster.assertIsWhole();
         }
@@ -76,7 +77,9 @@ class StoredClusterIT {
     /// The machines have restarted, so a partition may wait for the lost node's log.
     private static void electWithoutTheLostNode(StoredCluster cluster) {
         try (var admin = TestClients.of(cluster.node(1).bootstrap()).admin()) {
-            for (var topic : TestClients.get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names())) {
+            for (var topic :
+                    TestClients.get(
+                            admin.listTopics(new ListTopicsOptions().listInternal(true)).names())) {
                 if (!topic.equals("single")) {
                     cluster.run("partitions elect %s --unclean".formatted(topic)).assertSuccess();
                 }
@@ -91,6 +94,7 @@ class StoredClusterIT {
             assertThat(view.featureLevel()).isEqualTo(Math.max(level, FeatureLevel.MINIMUM));
             view.awaitFullIsr("orders");
         }
+        cluster.undelete();
         cluster.assertIsWhole();
         cluster.assertRecords("single", 0, 1);
     }
