@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.metadata.MetadataCommand.CommitBlock;
 import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SubmittedCommand;
@@ -85,7 +86,7 @@ class SubmitterEvictionTest {
 
     private CompletableFuture<Outcome> submit(long number) {
         return submitter.submit(
-                new SubmittedCommand(new CommitOffsets("g", number, -1, List.of(), -1)));
+                new SubmittedCommand(new CommitOffsets("g", 0, -1, List.of(), (int) number)));
     }
 
     private void evict() {
@@ -123,7 +124,11 @@ class SubmitterEvictionTest {
         if (accepted) {
             part.commands()
                     .forEach(each ->
-                            applied.add(((CommitOffsets) each.command()).commitTimestampMs()));
+                            applied.add(
+                                    (long)
+                                            ((CommitBlock) each.command())
+                                                    .offsets()
+                                                    .coordinatorEpoch()));
         }
         return accepted;
     }

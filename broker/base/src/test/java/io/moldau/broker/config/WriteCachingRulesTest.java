@@ -2,31 +2,39 @@ package io.moldau.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.broker.group.InMemoryMetadataStore;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
+import io.moldau.metadata.machine.MetadataMachine;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class WriteCachingRulesTest {
-    private final InMemoryMetadataStore store = new InMemoryMetadataStore();
+    private ClusterImage image = ClusterImage.empty();
+
+    private void apply(MetadataCommand command) {
+        image = MetadataMachine.decide(command, image).image();
+    }
 
     @BeforeEach
     void raiseToTheLevelOfTheLastRelease() {
-        store.apply(new RaiseFeatureLevel("", FeatureLevel.DURABLE_WRITES.number() - 1));
+        apply(RegisterNode.standalone(1, new Uuid(1, 1), new Uuid(2, 1), List.of(), null, -1));
+        apply(new RaiseFeatureLevel("", FeatureLevel.MINIMUM));
+        assertThat(image.featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
     }
 
     @Test
     void aNewClusterThatOnlyWaitsForAMemberSyncs() {
-        assertThat(WriteCachingRules.staticDefaults(store.image())).isEmpty();
+        assertThat(WriteCachingRules.staticDefaults(image)).isEmpty();
     }
 
     @Test
     void aClusterWithANodeOfTheLastReleaseCaches() {
-        store.apply(
+        apply(
                 new RegisterNode(
                         2,
                         new Uuid(1, 2),
@@ -34,11 +42,11 @@ class WriteCachingRulesTest {
                         List.of(),
                         null,
                         null,
-                        store.image().featureLevel(),
+                        image.featureLevel(),
                         -1,
                         true));
 
-        assertThat(WriteCachingRules.staticDefaults(store.image()))
+        assertThat(WriteCachingRules.staticDefaults(image))
                 .containsEntry("log.write.caching", "true");
     }
 }
