@@ -72,12 +72,16 @@ class InterNodeSecurityUpgradeIT {
         var text =
                 """
                 log.dirs=data
+                log.retention.ms=-1
+                offsets.retention.minutes=2147483647
                 offsets.topic.num.partitions=3
                 transaction.state.log.num.partitions=3
                 listeners=PLAINTEXT://127.0.0.1:%s,SASL_SSL://127.0.0.1:%s
                 cluster.listen=%s:%s
                 cluster.join=%s
                 admin.listen=127.0.0.1:%s
+                authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                super.users=User:ANONYMOUS;User:kim
                 sasl.enabled.mechanisms=SCRAM-SHA-512
                 ssl.keystore.type=PEM
                 ssl.keystore.location=%s

@@ -129,12 +129,17 @@ class HelmReleaseIT {
         var earlier = directory.resolve("deploy/kubernetes/moldau.yaml");
         kubectl.run("create namespace plain").assertSuccess();
         kubectl.run("apply -n plain -f", earlier).assertSuccess();
-        var variables = variables();
+        var removed = new ArrayList<>(variables());
         var identity = identity();
 
         kubectl.run("apply -n plain -f", CHART.resolve("../../kubernetes/moldau.yaml"))
                 .assertSuccess();
-        assertThat(variables()).containsAll(variables);
+        removed.removeAll(variables());
+        assertThat(removed) // They only repeat the defaults for three nodes.
+                .containsExactly(
+                        "{\"name\":\"KAFKA_DEFAULT_REPLICATION_FACTOR\",\"value\":\"3\"}",
+                        "{\"name\":\"KAFKA_MIN_INSYNC_REPLICAS\",\"value\":\"2\"}",
+                        "{\"name\":\"KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR\",\"value\":\"3\"}");
         assertThat(identity()).isEqualTo(identity);
 
         helm.run(
