@@ -241,6 +241,7 @@ public final class ClusterBootstrap {
                         .setDirectoryId(ProtoValues.toProto(stored.directoryId()))
                         .setAddress(MembershipCodec.of(own))
                         .setBrokerOnly(config.rules().brokerOnly())
+                        .setIsNew(!config.rules().rejoining())
                         .setFeatureLevel(FeatureLevel.NEWEST);
         config.nodeId().ifPresent(request::setNodeId);
         try {

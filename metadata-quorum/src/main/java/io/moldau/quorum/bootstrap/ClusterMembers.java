@@ -29,6 +29,10 @@ public interface ClusterMembers {
     /// assignments.
     Set<Integer> takenNodeIds();
 
+    /// Returns the offline partitions that may need the logs of the removed node with this id, and
+    /// that would continue without them if an empty node took the id.
+    List<String> partitionsAtRisk(int nodeId);
+
     /// Returns true if the controller considers the node alive.
     boolean isAlive(int nodeId);
 

@@ -155,7 +155,7 @@ public final class MembershipCheck {
     }
 
     static String removedMessage(String clusterId, HostPort leader) {
-        return "this node is no longer a member of cluster %s, according to its leader at %s: give this node an empty data directory to join again"
+        return "this node is no longer a member of cluster %s, according to its leader at %s: keep its data directory, which may have the only copy of partitions. To join again with its records, run moldau recover --rejoin on it; to join without them, give this node another, empty data directory"
                 .formatted(clusterId, leader);
     }
 }

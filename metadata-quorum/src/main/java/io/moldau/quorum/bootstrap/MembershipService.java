@@ -255,6 +255,9 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         if (refusal != null && !(decision instanceof NodeAdmission.Decision.AlreadyMember)) {
             return now(rejected(refusal));
         }
+        if (request.getIsNew() && decision instanceof NodeAdmission.Decision.Admit(var peer)) {
+            decision = NodeAdmission.decideForEmptyNode(peer, cluster.members());
+        }
         if (request.getReady()
                 && decision instanceof NodeAdmission.Decision.AlreadyMember(var member)) {
             cluster.members()

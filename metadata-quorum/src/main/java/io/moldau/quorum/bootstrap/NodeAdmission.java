@@ -11,6 +11,8 @@ import org.apache.kafka.common.Uuid;
 /// Decides whether a node may join the cluster, and with which node id. It has no side effects: the
 /// caller applies the decision.
 final class NodeAdmission {
+    private static final int LISTED_PARTITIONS_MAX = 5;
+
     private NodeAdmission() {}
 
     /// The node that requests to join.
@@ -69,6 +71,26 @@ final class NodeAdmission {
                             .formatted(replaced.nodeId()));
         }
         return decision;
+    }
+
+    /// Admits a node without logs, unless it would make partitions continue without their records.
+    static Decision decideForEmptyNode(ClusterPeer peer, ClusterMembers members) {
+        var partitions = members.partitionsAtRisk(peer.nodeId());
+        if (partitions.isEmpty()) {
+            return new Decision.Admit(peer);
+        }
+        int listed = Math.min(partitions.size(), LISTED_PARTITIONS_MAX);
+        return new Decision.Reject(
+                ("node.id=%s belongs to a removed node whose offline partitions (%s%s) could"
+                                + " continue without their records: set another node.id, or run"
+                                + " 'moldau recover --rejoin' on that node's data directory and"
+                                + " start it. To accept the loss, run 'moldau cluster upgrade"
+                                + " finalize', start this node again, and run 'moldau partitions"
+                                + " elect TOPIC --unclean'; or delete the topics")
+                        .formatted(
+                                peer.nodeId(),
+                                String.join(", ", partitions.subList(0, listed)),
+                                listed < partitions.size() ? ", ..." : ""));
     }
 
     private static Decision decideWithNodeId(

@@ -2,9 +2,13 @@ package io.moldau.quorum.bootstrap;
 
 import io.moldau.env.HostPort;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.decision.PartitionRules;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.common.QuorumMember;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +93,32 @@ public record QuorumMembers(MetadataQuorum quorum, ClusterPeer self) implements 
             topic.partitions().forEach(partition -> taken.addAll(partition.replicas()));
         }
         return taken;
+    }
+
+    /// From [FeatureLevel#MISSING_LOGS] on, the node reports the logs as missing instead. A broker
+    /// of an import has its logs, although it has not registered yet.
+    @Override
+    public List<String> partitionsAtRisk(int nodeId) {
+        var image = quorum.image();
+        if (image.supports(FeatureLevel.MISSING_LOGS)
+                || image.node(nodeId) != null
+                || image.kafkaImport().isAwaited(nodeId)) {
+            return List.of();
+        }
+        var names = new ArrayList<String>();
+        for (var topic : image.topicsOn(nodeId)) {
+            if (topic.internal() || PartitionRules.of(topic.name(), image).uncleanElections()) {
+                continue;
+            }
+            for (int i = 0; i < topic.partitions().size(); i++) {
+                var partition = topic.partitions().get(i);
+                if (partition.leader() == PartitionImage.NO_LEADER
+                        && partition.replicas().contains(nodeId)) {
+                    names.add(topic.name() + "-" + i);
+                }
+            }
+        }
+        return names.stream().sorted().toList();
     }
 
     @Override

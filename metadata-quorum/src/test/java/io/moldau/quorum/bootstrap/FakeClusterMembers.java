@@ -54,6 +54,11 @@ final class FakeClusterMembers implements ClusterMembers {
     }
 
     @Override
+    public List<String> partitionsAtRisk(int nodeId) {
+        return List.of();
+    }
+
+    @Override
     public boolean isAlive(int nodeId) {
         return alive.contains(nodeId);
     }

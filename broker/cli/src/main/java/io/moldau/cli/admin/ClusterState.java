@@ -140,6 +140,20 @@ public record ClusterState(
                 .count();
     }
 
+    /// Returns the partitions of a node that have no other replica in sync.
+    List<String> partitionsOnlyInSyncOn(int id) {
+        var names = new ArrayList<String>();
+        for (var topic : topics) {
+            for (var partition : topic.partitions()) {
+                if (partition.replicas().stream().anyMatch(replica -> replica.id() == id)
+                        && partition.isr().stream().allMatch(replica -> replica.id() == id)) {
+                    names.add(topic.name() + "-" + partition.partition());
+                }
+            }
+        }
+        return names.stream().sorted().toList();
+    }
+
     long leaderCount(int id) {
         return topics.stream()
                 .flatMap(topic -> topic.partitions().stream())

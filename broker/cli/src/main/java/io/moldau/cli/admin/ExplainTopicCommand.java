@@ -50,6 +50,7 @@ final class ExplainTopicCommand extends DiagnosticsCommand implements QuorumWatc
                 selected.stream().map(info -> new TopicPartition(topic, info.partition())).toList();
         var offline = new OfflinePartitions();
         offline.check(admin, partitions);
+        offline.findRemovedNodes(admin);
         printOmission(offline, "Segments and transactions there are not shown.");
         var segments = diagnostics(admin).segments(topic, replicas, nodes(selected));
         var errors = new LinkedHashSet<>(segments.errors());

@@ -4,6 +4,7 @@ import io.moldau.cli.balance.BalancerClient;
 import io.moldau.cli.balance.MoveWaiter;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.OfflineNodes;
 import io.moldau.metadata.BalancerCommand.StartDrain;
 import io.moldau.metadata.BalancerImage.Drain;
 import io.moldau.metadata.balancer.BalancerStatus;
@@ -42,7 +43,9 @@ record NodeDrainer(Admin admin, BalancerClient balancer, CliSession session, Clu
     boolean drainForRemoval(int nodeId, boolean acceptDataLoss) throws Exception {
         if (balancer.findStatus().isEmpty()) {
             if (acceptDataLoss) {
-                throw BalancerClient.unavailable();
+                throw CliException.failure(
+                        "Node %s was not removed, because --accept-data-loss needs the balancer, which starts at the minimum feature level. Repeat the command without that option; it names the partitions that stay offline. %s"
+                                .formatted(nodeId, OfflineNodes.stepsAfterRemoval(nodeId)));
             }
             return false;
         }

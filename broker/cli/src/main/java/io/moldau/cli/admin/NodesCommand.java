@@ -4,11 +4,13 @@ import static io.moldau.metadata.BalancerImage.Drain.ANY_NODE;
 
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.client.ForcedRemoval;
+import io.moldau.broker.text.NameLists;
 import io.moldau.cli.balance.BalancerClient;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.Lookups;
+import io.moldau.cli.common.OfflineNodes;
 import io.moldau.cli.common.Poller;
 import io.moldau.cli.endpoint.AwaitSafeToStopCommand;
 import io.moldau.cli.text.Table;
@@ -178,6 +180,10 @@ public final class NodesCommand extends CommandGroup {
                                 .formatted(nodeId, nodeId));
             }
             boolean isDrained = replicas > 0 && drainForRemoval(admin, cluster);
+            // Before the removal, because this client may be connected to no other node.
+            var offline =
+                    (isDrained ? ClusterState.describe(admin) : cluster)
+                            .partitionsOnlyInSyncOn(nodeId);
             try {
                 demote(admin, cluster, nodeId);
             } catch (ExecutionException failure) {
@@ -190,6 +196,13 @@ public final class NodesCommand extends CommandGroup {
             }
             unregister(admin, nodeId);
             printStatus("Node %s was removed.".formatted(nodeId));
+            if (!offline.isEmpty()) {
+                printNotice(
+                        "These partitions stay offline: %s. %s"
+                                .formatted(
+                                        NameLists.abbreviate(offline),
+                                        OfflineNodes.stepsAfterRemoval(nodeId)));
+            }
             var reduced = cluster.topicsOnAllBrokers();
             if (isDrained && !reduced.isEmpty()) {
                 printNotice(

@@ -73,8 +73,10 @@ public final class TopicsCommand extends CommandGroup {
         return topics;
     }
 
-    private static Optional<String> offlineNotice(Collection<TopicDescription> topics) {
+    private static Optional<String> offlineNotice(Admin admin, Collection<TopicDescription> topics)
+            throws Exception {
         var offline = OfflinePartitions.ofTopics(topics);
+        offline.findRemovedNodes(admin);
         return offline.isEmpty() ? Optional.empty() : Optional.of("moldau: " + offline.message());
     }
 
@@ -91,7 +93,7 @@ public final class TopicsCommand extends CommandGroup {
                     admin.listTopics(new ListTopicsOptions().listInternal(internal)).names().get();
             var table = new Table("topic", "partitions", "replicas", "underReplicated");
             var topics = describe(admin, names).values();
-            offlineNotice(topics).ifPresent(this::printNotice);
+            offlineNotice(admin, topics).ifPresent(this::printNotice);
             for (var topic : AddingReplicas.removeFrom(topics, admin)) {
                 table.row(
                         topic.name(),
@@ -200,7 +202,7 @@ public final class TopicsCommand extends CommandGroup {
             var selected = names.isEmpty() ? admin.listTopics().names().get() : names;
             var json = new ArrayList<Object>();
             var topics = describe(admin, selected).values();
-            offlineNotice(topics).ifPresent(this::printNotice);
+            offlineNotice(admin, topics).ifPresent(this::printNotice);
             for (var topic : topics) {
                 var configs = Lookups.config(admin, ConfigResource.Type.TOPIC, topic.name()).get();
                 var overrides = overrides(configs);

@@ -9,6 +9,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /// Finds and names the brokers that are registered but fenced.
@@ -55,6 +56,27 @@ public final class OfflineNodes {
                         ? "Node %s is offline: start it, or run 'moldau cluster health'."
                         : "Nodes %s are offline: start them, or run 'moldau cluster health'.")
                 .formatted(names);
+    }
+
+    /// Returns the ways to bring the partitions of a removed node online.
+    public static String stepsAfterRemoval(int id) {
+        return ("If the data directory of node %s still exists, keep it: run 'moldau recover --rejoin' on it, and start the node."
+                        + " To continue without its records, run 'moldau partitions elect TOPIC --unclean'."
+                        + " For a partition without another replica, first finalize any upgrade, and start an empty node with node.id=%s.")
+                .formatted(id, id);
+    }
+
+    /// Returns those of the nodes that are not registered, or none if the cluster does not tell.
+    static List<Integer> unregistered(Admin admin, List<Integer> ids)
+            throws ExecutionException, InterruptedException {
+        var all = admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
+        return Lookups.find(
+                        all.nodes(),
+                        UnsupportedVersionException.class,
+                        ClusterAuthorizationException.class)
+                .map(nodes -> nodes.stream().map(Node::id).toList())
+                .map(registered -> ids.stream().filter(id -> !registered.contains(id)).toList())
+                .orElse(List.of());
     }
 
     /// Kafka before 4.0 does not list its fenced brokers.

@@ -2,6 +2,7 @@ package io.moldau.cli.common;
 
 import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.text.NameLists;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class OfflinePartitions {
 
     private final SortedMap<TopicPartition, List<Node>> replicas =
             new TreeMap<>(ClusterRequests.BY_NAME);
+    private List<Integer> removedNodes = List.of();
 
     /// Returns the partitions that have no leader in the metadata of a producer or consumer.
     public static OfflinePartitions of(Collection<PartitionInfo> partitions) {
@@ -168,24 +170,43 @@ public final class OfflinePartitions {
         }
     }
 
-    /// Names the partitions, the cause and the next step. The metadata has no address for a node
-    /// that is offline.
+    /// Lets [#message] tell the nodes that were removed from those that can be started.
+    public void findRemovedNodes(Admin admin) throws ExecutionException, InterruptedException {
+        var absent = absentNodes();
+        removedNodes = absent.isEmpty() ? absent : OfflineNodes.unregistered(admin, absent);
+    }
+
+    /// The metadata has no address for a node that is offline or was removed.
+    private List<Integer> absentNodes() {
+        return replicas.values().stream()
+                .flatMap(List::stream)
+                .filter(Node::isEmpty)
+                .map(Node::id)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /// Names the partitions, the cause and the next step.
     public String message() {
         var names = NameLists.abbreviate(replicas.keySet().stream().map(Object::toString).toList());
         var subject =
                 (replicas.size() == 1 ? "Partition %s has" : "Partitions %s have").formatted(names);
-        var nodes =
-                replicas.values().stream()
-                        .flatMap(List::stream)
-                        .filter(Node::isEmpty)
-                        .map(Node::id)
-                        .distinct()
-                        .sorted()
-                        .toList();
+        var causes = new ArrayList<String>();
+        var offline = absentNodes().stream().filter(id -> !removedNodes.contains(id)).toList();
+        if (!offline.isEmpty()) {
+            causes.add(OfflineNodes.message(offline));
+        }
+        for (int id : removedNodes) {
+            causes.add("Node %s was removed, or has not joined yet.".formatted(id));
+        }
+        if (!removedNodes.isEmpty()) {
+            causes.add(OfflineNodes.stepsAfterRemoval(removedNodes.getFirst()));
+        }
         return subject
                 + " no leader"
-                + (nodes.isEmpty()
+                + (causes.isEmpty()
                         ? ": run 'moldau cluster health' for the cause."
-                        : ". " + OfflineNodes.message(nodes));
+                        : ". " + String.join(" ", causes));
     }
 }

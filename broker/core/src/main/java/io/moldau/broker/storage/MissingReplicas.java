@@ -31,13 +31,13 @@ final class MissingReplicas {
     private volatile Set<DataDir> suspects = Set.of();
 
     /// Returns the replicas that must have a log at the start. After the replacement of a
-    /// directory, the list may be lost or outdated too, so these are all replicas of the node.
+    /// directory, the list may be lost or outdated too, so these are all replicas of the node. That
+    /// includes a new node with the ID of a removed one, which is still assigned replicas.
     ///
     /// Internal topics have their state in the quorum, and so lose nothing with a log.
     static Map<AssignedReplicas.Id, TopicPartition> expected(
             int nodeId, ClusterImage image, AssignedReplicas assigned, List<DataDir> directories) {
-        boolean expectsAll =
-                image.node(nodeId) != null && directories.stream().anyMatch(DataDir::isOutdated);
+        boolean expectsAll = directories.stream().anyMatch(DataDir::isOutdated);
         var expected = new HashMap<AssignedReplicas.Id, TopicPartition>();
         var trashed = image.trash().all().stream().map(each -> each.topic());
         for (TopicImage topic : Stream.concat(image.topicsOn(nodeId).stream(), trashed).toList()) {

@@ -12,6 +12,7 @@ import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
@@ -49,6 +50,7 @@ class MinimumLevelTest {
 
     @TempDir Path directory;
     private final String address = "127.0.0.1:" + FreePorts.next();
+    private List<String> topicsOfOldNode = List.of();
 
     @Test
     void servesNoClientsAndNamesTheMissingNode() throws Exception {
@@ -92,6 +94,20 @@ class MinimumLevelTest {
             assertThat(node.awaitServing()).isTrue();
             assertThat(node.image().featureLevel()).isEqualTo(FeatureLevel.MINIMUM);
             CommandResult.of("topics create orders -b " + address).assertSuccess();
+        }
+    }
+
+    @Test
+    void aRemovalCannotAcceptDataLossAndNamesTheOfflinePartitions() {
+        topicsOfOldNode = List.of("single");
+        try (var _ = openWithOldNode()) {
+            var refused =
+                    CommandResult.of("nodes remove 2 --force --accept-data-loss -b " + address);
+            var removed = CommandResult.of("nodes remove 2 --force -b " + address);
+
+            assertThat(refused.text())
+                    .contains("was not removed", "without that option", "--unclean");
+            assertThat(removed.text()).contains("Node 2 was removed.", "stay offline: single-0.");
         }
     }
 
@@ -145,6 +161,20 @@ class MinimumLevelTest {
             // A restart, after which the cluster is not new.
             commit(quorum, registration(2, OLD_LEVEL));
             commit(quorum, new RaiseFeatureLevel(quorum.image().clusterId(), OLD_LEVEL));
+            for (var topic : topicsOfOldNode) {
+                var assignment = List.of(List.of(2));
+                commit(
+                        quorum,
+                        new CreateTopic(
+                                topic,
+                                Uuid.randomUuid(),
+                                -1,
+                                (short) -1,
+                                assignment,
+                                Map.of(),
+                                0,
+                                true));
+            }
             commit(quorum, new FenceNode(2, quorum.image().node(2).nodeEpoch()));
             levelOfLiveNode.ifPresent(level -> {
                 commit(quorum, registration(3, level));
@@ -154,7 +184,7 @@ class MinimumLevelTest {
         return BrokerNode.open(config, List.of(), Clock.system(), options);
     }
 
-    private static RegisterNode registration(int nodeId, int level) {
+    static RegisterNode registration(int nodeId, int level) {
         var endpoint =
                 new NodeEndpoint(
                         "PLAINTEXT", "127.0.0.1", FreePorts.next(), SecurityProtocol.PLAINTEXT);

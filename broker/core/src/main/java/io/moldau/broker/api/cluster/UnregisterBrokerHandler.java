@@ -15,9 +15,9 @@ import org.apache.kafka.common.protocol.Errors;
 /// `UnregisterBroker`, API key 64, version 0.
 ///
 /// Removes a node's registration (KIP-500) and, unlike Kafka, its membership in the metadata
-/// quorum. The node can rejoin only with an empty data directory. It stays in the replica lists of
-/// its partitions until they are reassigned. A member that was stopped before it registered is
-/// removed too.
+/// quorum. The node can rejoin only with new metadata. It stays in the replica lists of its
+/// partitions until they are reassigned. A member that was stopped before it registered is removed
+/// too.
 public record UnregisterBrokerHandler(MetadataAccess metadata, VoterChanges changes)
         implements RequestHandler<UnregisterBrokerRequestData, UnregisterBrokerResponseData> {
     private static final int ATTEMPTS = 3;
