@@ -4,7 +4,6 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RequireFeatureLevel;
-import io.moldau.metadata.MinimumLevel;
 import io.moldau.quorum.controller.ControllerEvent.Membership;
 import java.util.List;
 import java.util.stream.Stream;
