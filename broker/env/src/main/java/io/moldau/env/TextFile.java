@@ -7,6 +7,7 @@ import static org.apache.commons.io.ByteOrderMark.UTF_32LE;
 import static org.apache.commons.io.ByteOrderMark.UTF_8;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -116,12 +118,21 @@ public final class TextFile {
         return new BufferedReader(decode(in, String.valueOf(Character.MIN_LOW_SURROGATE)));
     }
 
+    /// Returns the name of the encoding whose byte order mark `bytes` start with, if any.
+    public static Optional<String> markedEncoding(byte[] bytes) throws IOException {
+        return Optional.ofNullable(
+                withoutMark(new ByteArrayInputStream(bytes)).getBOMCharsetName());
+    }
+
+    private static BOMInputStream withoutMark(InputStream stream) throws IOException {
+        return BOMInputStream.builder()
+                .setInputStream(stream)
+                .setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)
+                .get();
+    }
+
     static Reader decode(InputStream stream, String replacement) throws IOException {
-        var in =
-                BOMInputStream.builder()
-                        .setInputStream(stream)
-                        .setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE, UTF_32LE, UTF_32BE)
-                        .get();
+        var in = withoutMark(stream);
         return new InputStreamReader(
                 in,
                 Charset.forName(in.hasBOM() ? in.getBOMCharsetName() : "UTF-8")

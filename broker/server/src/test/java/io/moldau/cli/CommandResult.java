@@ -14,9 +14,14 @@ import java.io.PrintStream;
 public record CommandResult(String line, int status, String text) {
     /// Runs a command whose arguments are separated by single spaces.
     public static CommandResult of(String line) {
+        return of(line, InputStream.nullInputStream());
+    }
+
+    /// Like [#of(String)], with a standard input.
+    public static CommandResult of(String line, InputStream in) {
         var bytes = new ByteArrayOutputStream();
         var out = new PrintStream(bytes, true, UTF_8);
-        var session = new CliSession(InputStream.nullInputStream(), out, out, false);
+        var session = new CliSession(in, out, out, false);
         int status = Main.run(session, line.split(" ", -1));
         return new CommandResult(line, status, bytes.toString(UTF_8));
     }

@@ -7,6 +7,7 @@ import io.moldau.broker.records.file.InputRecord;
 import io.moldau.broker.records.file.RecordReader;
 import io.moldau.broker.records.value.Bytes;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.env.TextFile;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class LineRecordReader implements RecordReader {
     private long line;
     private boolean keptByteOrderMark;
     private boolean keptCarriageReturn;
+    private boolean hasOtherEncoding;
 
     /// @param delimiter follows the key; null if there is none
     LineRecordReader(
@@ -48,6 +50,11 @@ final class LineRecordReader implements RecordReader {
         return line;
     }
 
+    @Override
+    public boolean canContinue() {
+        return !hasOtherEncoding;
+    }
+
     /// Names the marks of a text file that the records read so far contain.
     Optional<String> notice() {
         var marks = new ArrayList<String>();
@@ -63,7 +70,7 @@ final class LineRecordReader implements RecordReader {
         return marks.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        "The file has %s, and the records keep those bytes. To remove them, set %s."
+                        "The input has %s, and the records keep those bytes. To remove them, set %s."
                                 .formatted(String.join(" and ", marks), String.join(" ", options)));
     }
 
@@ -109,6 +116,19 @@ final class LineRecordReader implements RecordReader {
         return -1;
     }
 
+    /// @throws CodecException for the mark of another encoding, whose lines do not end with one
+    ///   byte
+    private boolean hasUtf8Mark(byte[] firstLine) throws IOException {
+        var encoding = TextFile.markedEncoding(firstLine).orElse(null);
+        if (encoding != null && !encoding.equals(UTF_8.name())) {
+            hasOtherEncoding = true;
+            throw new CodecException(
+                    "The input starts with the byte order mark of %s, and lines are not converted. Convert it with 'iconv -f %s -t UTF-8'. To send such bytes unchanged, encode them for --value-format hex or base64."
+                            .formatted(encoding, encoding.replaceFirst("[LB]E$", "")));
+        }
+        return encoding != null;
+    }
+
     /// Returns the line without its line feed, or null at the end of the input. Text that is
     /// encoded also loses a carriage return and a byte order mark.
     private byte @Nullable [] readLine() throws IOException {
@@ -125,7 +145,7 @@ final class LineRecordReader implements RecordReader {
         var bytes = buffer.toByteArray();
         boolean isFirstEncoded =
                 (delimiter == null ? encoders.value() : encoders.key()).hasFormat();
-        boolean hasMark = line == 1 && indexOf(bytes, BYTE_ORDER_MARK) == 0;
+        boolean hasMark = line == 1 && hasUtf8Mark(bytes);
         boolean hasReturn = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
         keptByteOrderMark |= hasMark && !isFirstEncoded;
         keptCarriageReturn |= hasReturn && !encoders.value().hasFormat();

@@ -284,7 +284,7 @@ public final class ProduceCommand extends MoldauCommand {
     }
 
     private void printNoticeOf(RecordReader reader) {
-        if (file != null && reader instanceof LineRecordReader lines) {
+        if (reader instanceof LineRecordReader lines) {
             lines.notice().ifPresent(this::printNotice);
         }
     }
@@ -382,6 +382,9 @@ public final class ProduceCommand extends MoldauCommand {
         }
         if (invalid != null) {
             throw invalidInput(reader, invalid, acknowledged.get());
+        }
+        if (total < 0) {
+            printNoticeOf(reader);
         }
         if (skipped > 0) {
             printNotice(
