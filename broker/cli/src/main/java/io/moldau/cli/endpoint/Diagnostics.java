@@ -193,7 +193,10 @@ public final class Diagnostics {
             return text;
         } catch (CliException failure) {
             locator.forget(node);
-            return (triesApiFirst ? indirect : tryApi(fromApi)).orElseThrow(() -> failure);
+            if (triesApiFirst) {
+                throw failure;
+            }
+            return orFail(fromApi); // Its failure names a missing permission.
         }
     }
 

@@ -85,11 +85,8 @@ final class EndpointHttp {
                             .formatted(endpoint, failure.getMessage()));
         } catch (IOException | IllegalArgumentException failure) {
             throw CliException.failure(
-                    "Cannot reach the admin endpoint %s: %s.%s"
-                            .formatted(
-                                    endpoint,
-                                    failure.getMessage(),
-                                    EndpointLocator.hintFor(endpoint)));
+                    "Cannot reach the admin endpoint %s: %s."
+                            .formatted(endpoint, failure.getMessage()));
         }
     }
 

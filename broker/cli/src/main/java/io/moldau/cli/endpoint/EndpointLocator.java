@@ -15,20 +15,18 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /// Finds the URLs of admin endpoints: those that the user gave, or else those in the nodes'
-/// settings. Thread-safe.
+/// settings. No HTTPS port is assumed, because it would receive the user's login. Thread-safe.
 public final class EndpointLocator {
-    private static final int DEFAULT_PORT = 9644;
+    private static final String DEFAULT_ADDRESS = "127.0.0.1:9644";
 
     private final Admin admin;
     private final List<String> given;
-    private final boolean clientUsesTls;
 
     /// By node id. A node that has just failed no longer responds to DescribeConfigs.
     private final Map<Integer, String> urls = new ConcurrentHashMap<>();
 
     EndpointLocator(Admin admin, List<String> given, boolean clientUsesTls) {
         this.admin = admin;
-        this.clientUsesTls = clientUsesTls;
         this.given = given.stream().map(text -> url(clientUsesTls, text)).toList();
     }
 
@@ -51,13 +49,6 @@ public final class EndpointLocator {
     private static String url(boolean usesTls, HostPort address) {
         return (usesTls ? "https://" : "http://")
                 + (address.host().isEmpty() ? new HostPort("localhost", address.port()) : address);
-    }
-
-    /// Returns advice to append to a message that `url` is unreachable, or an empty string.
-    static String hintFor(String url) {
-        return url.endsWith(":" + DEFAULT_PORT)
-                ? " This default port is assumed for a user without DESCRIBE_CONFIGS on the cluster; --admin names another."
-                : "";
     }
 
     /// Returns the URLs that the user gave.
@@ -84,17 +75,26 @@ public final class EndpointLocator {
         var described = Lookups.config(admin, ConfigResource.Type.BROKER, node.idString());
         var settings = Lookups.find(described, ClusterAuthorizationException.class).orElse(null);
         if (settings == null) {
-            return url(clientUsesTls, new HostPort(node.host(), DEFAULT_PORT));
+            throw unknown(node, "the user lacks DESCRIBE_CONFIGS on the cluster");
         }
-        var configured = Lookups.value(settings, "admin.listen", "127.0.0.1:" + DEFAULT_PORT);
+        boolean usesTls = Boolean.parseBoolean(Lookups.value(settings, "admin.tls", "false"));
+        // Without the setting, a node also starts if another process has the default port.
+        var configured = Lookups.value(settings, "admin.listen", usesTls ? "" : DEFAULT_ADDRESS);
+        if (configured.isEmpty()) {
+            throw unknown(node, "its admin.listen is not set");
+        }
         if (configured.equals("none")) {
             throw CliException.failure(
                     "Node %s has no admin endpoint: its admin.listen is none."
                             .formatted(node.id()));
         }
-        return url(
-                Boolean.parseBoolean(Lookups.value(settings, "admin.tls", "false")),
-                reachable(node, parse(configured)));
+        return url(usesTls, reachable(node, parse(configured)));
+    }
+
+    private static CliException unknown(Node node, String reason) {
+        return CliException.failure(
+                "The admin endpoint of node %s is not known, because %s; name it with --admin."
+                        .formatted(node.id(), reason));
     }
 
     /// Prefers the advertised host, which the node's certificate names.

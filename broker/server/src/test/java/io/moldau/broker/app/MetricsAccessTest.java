@@ -9,6 +9,7 @@ import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.cli.CommandResult;
 import io.moldau.cli.Main;
 import io.moldau.cli.TestCommands;
 import io.moldau.cli.common.CliSession;
@@ -134,6 +135,22 @@ class MetricsAccessTest {
                 .contains("Cannot read the metrics of node 1")
                 .containsIgnoringCase("Describe on")
                 .doesNotContain("secret-");
+    }
+
+    @Test
+    void theCommandTopNamesThePermissionThatAUserWithoutAnyLacks() throws Exception {
+        root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("nobody", PASSWORD));
+        var password = Files.writeString(directory.resolve("password"), PASSWORD);
+
+        var result =
+                CommandResult.of(
+                        "top -b %s --user nobody --user-password-file %s"
+                                .formatted(nodes.bootstrap(), password));
+
+        assertThat(result.status()).isEqualTo(1);
+        assertThat(result.text())
+                .containsIgnoringCase("Describe on")
+                .doesNotContain("admin endpoint");
     }
 
     @Test
