@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.security.spec.InvalidKeySpecException;
 import java.util.Arrays;
 import java.util.Base64;
@@ -127,10 +128,20 @@ public final class Pem {
 
     private static byte[] decryptPkcs8(byte[] key, String password)
             throws IOException, GeneralSecurityException {
-        var info = new EncryptedPrivateKeyInfo(key);
-        var secret =
-                SecretKeyFactory.getInstance(info.getAlgName())
-                        .generateSecret(new PBEKeySpec(password.toCharArray()));
+        EncryptedPrivateKeyInfo info;
+        SecretKeyFactory factory;
+        try {
+            info = new EncryptedPrivateKeyInfo(key);
+            factory = SecretKeyFactory.getInstance(info.getAlgName());
+        } catch (IOException | NoSuchAlgorithmException failure) {
+            // The JDK reports most unknown ciphers like malformed DER.
+            if (key[0] != SEQUENCE || end(key, 0) != key.length) {
+                throw failure;
+            }
+            throw new InvalidKeyException(
+                    "the cipher of the private key is not supported; convert the key with openssl pkcs8 -topk8 -v2 aes256");
+        }
+        var secret = factory.generateSecret(new PBEKeySpec(password.toCharArray()));
         var cipher = Cipher.getInstance(info.getAlgName());
         cipher.init(Cipher.DECRYPT_MODE, secret, info.getAlgParameters());
         try {

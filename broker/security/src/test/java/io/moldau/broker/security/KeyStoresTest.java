@@ -159,6 +159,24 @@ class KeyStoresTest {
                 .hasMessageContaining("set ssl.key.password");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"-v2 des3", "-v2 camellia256", "-scrypt"})
+    void aKeyWithAnUnsupportedCipherNamesTheConversion(String cipher) throws Exception {
+        authority.run("pkcs8 -topk8 %s -in ec.key -out old -passout pass:secret".formatted(cipher));
+        var password = "ssl.key.password=secret";
+        var file = file(text("old") + text("ec.crt"));
+        var truncated =
+                file(text("old").replaceFirst("\n.+\n-----END", "\n-----END") + text("ec.crt"));
+
+        assertThatThrownBy(() -> new TestListener("SSL", PEM, password, LOCATION + file))
+                .hasMessageContainingAll("not supported", "openssl pkcs8 -topk8 -v2 aes256");
+        assertThatThrownBy(() -> new TestListener("SSL", PEM, password, LOCATION + truncated))
+                .hasMessageContaining("corrupt");
+        authority.run(
+                "pkcs8 -topk8 -v2 aes256 -in old -out new -passin pass:secret -passout pass:secret");
+        assertAccepted(PEM, password, LOCATION + file(text("new") + text("ec.crt")));
+    }
+
     private static long daysLeftAfterReload(String replacement, String... more) throws Exception {
         var file = file(text("ec.pem"));
         var setting = more.length == 0 ? PEM : more[0];
