@@ -47,21 +47,40 @@ public final class MinimumLevel {
     public static Optional<String> problem(ClusterImage image) {
         return isReached(image)
                 ? Optional.empty()
-                : Optional.of(
-                        "The cluster is at feature level %s, and this version serves clients only from level %s. %s"
-                                .formatted(
-                                        image.featureLevel(), FeatureLevel.MINIMUM, remedy(image)));
+                : Optional.of(describe(image.featureLevel(), remedy(image)));
+    }
+
+    /// Like [#problem], for the stored metadata of a node that has not started yet.
+    public static Optional<String> problemBeforeStart(ClusterImage image) {
+        boolean hasOutdated = !outdatedNodes(image).isEmpty();
+        if (isReached(image) || (image.isNew() && !hasOutdated)) {
+            return Optional.empty();
+        }
+        var remedy =
+                hasOutdated
+                        ? "The upgrade needs a full stop. " + UPGRADE_STEP
+                        : "The upgrade needs a full stop, unless you first run 'moldau cluster upgrade finalize' with 0.5.0.";
+        return Optional.of(describe(image.featureLevel(), remedy));
+    }
+
+    /// Returns why a cluster at a `level` below the minimum serves no clients, and then `remedy`.
+    public static String describe(int level, String remedy) {
+        return "The cluster is at feature level %s, and this version serves clients only from level %s. %s"
+                .formatted(level, FeatureLevel.MINIMUM, remedy);
     }
 
     private static String remedy(ClusterImage image) {
         var outdated = outdatedNodes(image);
         if (!outdated.isEmpty()) {
-            return "Nodes that have not started with this version: %s. %s If a node is lost, remove it with 'moldau nodes remove NODE --force'."
+            return "Nodes that have not started with this version: %s. %s If a node is lost, remove it with 'moldau nodes remove NODE --force'.%s"
                     .formatted(
                             outdated.stream()
                                     .map(String::valueOf)
                                     .collect(Collectors.joining(", ")),
-                            UPGRADE_STEP);
+                            UPGRADE_STEP,
+                            isServedBelowMinimum(image)
+                                    ? " While nodes of an earlier version still run, you can postpone the upgrade: start this node with its previous version."
+                                    : "");
         }
         return image.isNew()
                 ? "The cluster is new, and the controller raises the level when its nodes have registered."

@@ -143,6 +143,7 @@ public final class ClientOptions {
             return failure;
         }
         return NodeDiagnosis.of(addresses())
+                .or(() -> lastProperties().flatMap(NodeDiagnosis::ofFeatureLevel))
                 .<Exception>map(reason ->
                         CliException.failure(
                                 CliErrors.toCliException(failure).getMessage() + " " + reason))

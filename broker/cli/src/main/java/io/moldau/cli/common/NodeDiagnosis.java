@@ -1,15 +1,20 @@
 package io.moldau.cli.common;
 
+import io.moldau.broker.client.ClusterClient;
 import io.moldau.env.Environment;
 import io.moldau.env.HostPort;
 import io.moldau.env.HttpUrl;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.MinimumLevel;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /// Asks a node's admin endpoint why the node does not serve a request. A node that waits for the
@@ -19,6 +24,7 @@ final class NodeDiagnosis {
     private static final int CLIENT_PORT_DEFAULT = 9092;
     private static final int ADMIN_PORT_DEFAULT = 9644;
     private static final int TIMEOUT_MS = 1_000;
+    private static final String LISTENER_TIMEOUT_MS = "2000";
     private static final int RESPONSE_BYTES_MAX = 2_048;
 
     private NodeDiagnosis() {}
@@ -29,6 +35,29 @@ final class NodeDiagnosis {
                 .stream()
                 .flatMap(endpoint -> ask(endpoint).stream())
                 .findFirst();
+    }
+
+    /// Returns the reason if a bootstrap server waits for the [MinimumLevel]. Its Kafka listener
+    /// shows that to any user.
+    ///
+    /// @param settings a copy of the client's settings, which this method changes
+    static Optional<String> ofFeatureLevel(Properties settings) {
+        settings.put("request.timeout.ms", LISTENER_TIMEOUT_MS);
+        settings.put("socket.connection.setup.timeout.ms", LISTENER_TIMEOUT_MS);
+        try (var client = new ClusterClient(settings)) {
+            var versions = client.versionsOf(client.anyBroker());
+            var supported = versions.supportedFeatures().find(FeatureLevel.FEATURE_NAME);
+            // Earlier versions serve clients at any level.
+            return Optional.ofNullable(versions.finalizedFeatures().find(FeatureLevel.FEATURE_NAME))
+                    .filter(_ -> supported != null && supported.maxVersion() > FeatureLevel.MINIMUM)
+                    .filter(level -> level.maxVersionLevel() < FeatureLevel.MINIMUM)
+                    .map(level ->
+                            MinimumLevel.describe(
+                                    level.maxVersionLevel(),
+                                    "Run 'moldau cluster health' for the cause and the remedy."));
+        } catch (IOException | KafkaException _) {
+            return Optional.empty(); // The caller reports its own failure.
+        }
     }
 
     /// The default admin port is assumed only beside the default client port. Otherwise it may

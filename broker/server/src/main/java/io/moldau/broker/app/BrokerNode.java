@@ -101,14 +101,13 @@ public final class BrokerNode implements AutoCloseable {
     private boolean continuesRestore;
     private volatile boolean isStarted;
     private volatile boolean isRegistered;
-    private volatile boolean isCreatingUsers;
+    private volatile boolean isCreatingUsers = true;
 
     private BrokerNode(
             BrokerConfig config, List<UserImage> users, Clock clock, StartOptions options) {
         this.config = config;
         this.users = users;
         this.options = options;
-        this.isCreatingUsers = !users.isEmpty() || !config.initialUsers().isEmpty();
         this.clock = clock;
     }
 
@@ -320,6 +319,12 @@ public final class BrokerNode implements AutoCloseable {
         accessPlugins.start(config, clusterId(), listeners());
     }
 
+    private boolean mayLackInitialUser() {
+        return isCreatingUsers
+                && InitialUserCreator.isAnyMissing(
+                        users, isFirstStart ? config.initialUsers() : List.of(), quorum.image());
+    }
+
     private String clusterProblem() {
         var noMajority = admin.quorumProblem();
         return isStarted || !noMajority.isEmpty()
@@ -392,7 +397,7 @@ public final class BrokerNode implements AutoCloseable {
                                 (isFirstStart && !isRegistered)
                                         || initialNodes.areAwaited()
                                         || node.isRestoring(),
-                        () -> isCreatingUsers);
+                        this::mayLackInitialUser);
         options.beforeServing().run();
         var network =
                 NetworkSubsystem.bind(

@@ -42,6 +42,13 @@ final class InitialUserCreator {
         }
     }
 
+    /// Returns true if [#ensure] or [#seed] may still create a user.
+    static boolean isAnyMissing(
+            List<UserImage> requested, List<InitialUser> initial, ClusterImage image) {
+        return requested.stream().anyMatch(user -> !exists(user, image))
+                || initial.stream().anyMatch(user -> image.user(user.name()) == null);
+    }
+
     /// Creates the missing users and waits for the result.
     static void ensure(MetadataQuorum quorum, List<UserImage> requested) {
         var creations =

@@ -64,19 +64,20 @@ public final class StartProtectionCheck {
 
     /// Checks against the metadata on the node's disk, all of which it reads. Changes nothing.
     ///
+    /// @return that metadata
     /// @throws StartupException if the node must not start
-    public static void runOffline(BrokerConfig config) {
+    public static ClusterImage runOffline(BrokerConfig config) {
         try {
             var identity =
                     QuorumIdentity.find(config.quorumDir())
                             .filter(found -> found.clusterId() != null);
             if (identity.isEmpty()) {
                 check(config, ClusterImage.empty());
-            } else {
-                check(
-                        config.withNodeId(identity.get().nodeId()),
-                        StoredMetadata.read(config.quorumDir(), identity.get()).image());
+                return ClusterImage.empty();
             }
+            var image = StoredMetadata.read(config.quorumDir(), identity.get()).image();
+            check(config.withNodeId(identity.get().nodeId()), image);
+            return image;
         } catch (IOException | FeatureLevelException e) {
             throw StartupException.unreadableMetadata(config.quorumDir(), e);
         }

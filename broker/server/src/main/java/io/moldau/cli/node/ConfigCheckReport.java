@@ -19,6 +19,7 @@ import io.moldau.broker.security.SecurityProviders;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.metadata.MinimumLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,8 @@ record ConfigCheckReport(
             cluster.addAll(plan.cluster().describe());
             ports.addAll(PortAccess.ofNode(plan));
             plan.checkCertificate();
-            StartProtectionCheck.runOffline(plan.cluster().config());
+            var stored = StartProtectionCheck.runOffline(plan.cluster().config());
+            MinimumLevel.problemBeforeStart(stored).ifPresent(cluster::add);
             AuditSubsystem.check(config);
             objectStore = ObjectStoreSetup.probe(config);
             nextObjectStore = ObjectStoreSetup.probeNext(config);

@@ -13,6 +13,7 @@ import io.moldau.env.FreePorts;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.MetadataCommand.FenceNode;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.MetadataCommand.RegisterNode;
@@ -27,7 +28,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -111,6 +114,46 @@ class MinimumLevelTest {
         }
     }
 
+    @Test
+    void aCommandThatTimesOutNamesTheLevel() {
+        try (var node = openWithOldNode()) {
+            await().atMost(TestNodes.TIMEOUT).until(() -> !node.image().node(1).fenced());
+            var options = " -X request.timeout.ms=1000 -X default.api.timeout.ms=1000 -b ";
+
+            assertThat(CommandResult.of("acls list" + options + address).text())
+                    .contains("timed out", "feature level 14", "moldau cluster health");
+        }
+    }
+
+    @Test
+    void aWrongPasswordIsRejectedIfTheUsersOfTheStartExist() throws Exception {
+        var root = TestNodes.user("root", true);
+        var settings = settings();
+        settings.putAll(TestNodes.SECURED);
+        settings.put("listeners", "SASL_PLAINTEXT://" + address);
+        var config = BrokerConfig.load(SettingSources.of(settings));
+        writeOldMetadata(config, OptionalInt.empty(), new EnsureUser(root));
+        var password = Files.writeString(directory.resolve("password"), "wrong");
+
+        try (var node =
+                BrokerNode.open(config, List.of(root), Clock.system(), InProcessNodes.OPTIONS)) {
+            await().atMost(TestNodes.TIMEOUT).until(() -> !node.image().node(1).fenced());
+            var line =
+                    "nodes list -b %s --user root --user-password-file %s"
+                            .formatted(address, password);
+
+            assertThat(CommandResult.of(line).text()).contains("Authentication failed");
+        }
+    }
+
+    @Test
+    void theCommandCheckSaysThatAllNodesMustStop() {
+        openWithOldNode().close();
+
+        assertThat(CommandResult.of("check --data " + directory.resolve("data")).assertSuccess())
+                .contains("feature level 14", MinimumLevel.UPGRADE_STEP);
+    }
+
     /// A node of 0.5.0 supports the minimum level, but serves clients below it too.
     @ParameterizedTest
     @ValueSource(ints = {OLD_LEVEL, FeatureLevel.MINIMUM})
@@ -127,7 +170,7 @@ class MinimumLevelTest {
                         }))) {
             serving = CompletableFuture.supplyAsync(node::awaitServing, Thread.ofVirtual()::start);
 
-            assertThat(waiting.join()).contains(MinimumLevel.UPGRADE_STEP);
+            assertThat(waiting.join()).contains(MinimumLevel.UPGRADE_STEP, "previous version");
             assertThat(node.image().node(1).fenced()).isTrue();
         }
         assertThat(serving.join()).isFalse();
@@ -140,22 +183,24 @@ class MinimumLevelTest {
     /// @param levelOfLiveNode the highest level of node 3, which is unfenced; empty for no such
     ///   node
     private BrokerNode openWithOldNode(OptionalInt levelOfLiveNode, StartOptions options) {
-        var config =
-                BrokerConfig.load(
-                        SettingSources.of(
-                                Map.of(
-                                        "listeners",
-                                        "PLAINTEXT://" + address,
-                                        "log.dir",
-                                        directory.toString(),
-                                        "admin.listen",
-                                        "127.0.0.1:" + FreePorts.next(),
-                                        "cluster.listen",
-                                        "127.0.0.1:" + FreePorts.next(),
-                                        "broker.session.timeout.ms",
-                                        "60000",
-                                        "cluster.upgrade.finalize.after.ms",
-                                        "-1")));
+        var config = BrokerConfig.load(SettingSources.of(settings()));
+        writeOldMetadata(config, levelOfLiveNode);
+        return BrokerNode.open(config, List.of(), Clock.system(), options);
+    }
+
+    private Map<String, String> settings() {
+        var settings = new HashMap<String, String>();
+        settings.put("listeners", "PLAINTEXT://" + address);
+        settings.put("log.dir", directory.resolve("data").toString());
+        settings.put("admin.listen", "127.0.0.1:" + FreePorts.next());
+        settings.put("cluster.listen", "127.0.0.1:" + FreePorts.next());
+        settings.put("broker.session.timeout.ms", "60000");
+        settings.put("cluster.upgrade.finalize.after.ms", "-1");
+        return settings;
+    }
+
+    private void writeOldMetadata(
+            BrokerConfig config, OptionalInt levelOfLiveNode, MetadataCommand... more) {
         try (var quorum = MetadataQuorum.start(QuorumConfig.of(config.quorumDir(), 1))) {
             commit(quorum, registration(2, OLD_LEVEL));
             // A restart, after which the cluster is not new.
@@ -180,8 +225,8 @@ class MinimumLevelTest {
                 commit(quorum, registration(3, level));
                 commit(quorum, new UnfenceNode(3, quorum.image().node(3).nodeEpoch()));
             });
+            List.of(more).forEach(command -> commit(quorum, command));
         }
-        return BrokerNode.open(config, List.of(), Clock.system(), options);
     }
 
     static RegisterNode registration(int nodeId, int level) {

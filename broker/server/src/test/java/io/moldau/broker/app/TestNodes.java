@@ -124,7 +124,7 @@ public final class TestNodes {
         return Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(count).toList();
     }
 
-    private static UserImage user(String name, boolean isAdmin) {
+    static UserImage user(String name, boolean isAdmin) {
         var mechanism = ScramMechanism.SCRAM_SHA_512;
         return new UserImage(
                 name,
