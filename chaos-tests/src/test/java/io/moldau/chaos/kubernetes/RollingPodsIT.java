@@ -51,7 +51,7 @@ class RollingPodsIT {
         }
         nodes.forEach(ProcessPod::awaitProbes);
         moldau("topics create orders -p 1 -r 3");
-        moldau("topics create pairs -p 3 -r 2");
+        moldau("topics create pairs -p 3 -r 2 -c min.insync.replicas=2");
 
         theHookDoesNotWaitForATopicWithTwoReplicas();
         onlyThePodThatRestartsFirstMayBeDown();
