@@ -445,7 +445,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The second tier: adds the client matrices, all released versions and the longer cluster tests. -->
+    <!-- The second tier: adds the client matrices, the data of all releases and the longer cluster tests. -->
     <profile>
       <id>full</id>
       <properties>
