@@ -382,7 +382,11 @@ class ReleasedDataIT {
             })
     @Tag(Tier.FULL)
     void opensADirectoryOfALaterLevel(String name) throws Exception {
-        try (var broker = ReleasedData.start(launchOn(name))) {
+        // The node of level-16 has had a peer, and so does not start while its port is in use.
+        var launch =
+                launchOn(name)
+                        .withOverrides("cluster.listen=127.0.0.1:" + AcceptanceSupport.freePort());
+        try (var broker = ReleasedData.start(launch)) {
             assertThat(read(broker, ORDERS_0))
                     .extracting(ConsumerRecord::value)
                     .containsExactly("a", "b");
