@@ -93,6 +93,8 @@ final class RandomCommands {
             var decision = MetadataMachine.decide(decided, image);
             return decision.outcome() instanceof Outcome.Rejected
                             || repeatsTopicId(decision.image())
+                            || (encoded.hasLoadRestoredMetadata()
+                                    && reassignsOtherNodes(decision.image()))
                     ? Optional.empty()
                     : Optional.of(command);
         } catch (RuntimeException malformed) {
@@ -104,6 +106,15 @@ final class RandomCommands {
             }
             throw contradiction;
         }
+    }
+
+    /// A backup stores a real image, in which a reassignment names only replicas.
+    private static boolean reassignsOtherNodes(ClusterImage image) {
+        return image.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition ->
+                        !partition.replicas().containsAll(partition.addingReplicas())
+                                || !partition.replicas().containsAll(partition.removingReplicas()));
     }
 
     /// The ID of a new topic is random, so no node submits that of another topic.
