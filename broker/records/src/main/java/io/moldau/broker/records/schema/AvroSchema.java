@@ -39,6 +39,11 @@ record AvroSchema(org.apache.avro.Schema schema) implements SingleTypeSchema {
         return schema.isUnion() ? "union" : schema.getFullName();
     }
 
+    @Override
+    public PayloadCheck compileCheck() {
+        return new AvroPayloadCheck(schema, name());
+    }
+
     private boolean isBytes() {
         return schema.getType() == org.apache.avro.Schema.Type.BYTES;
     }

@@ -44,6 +44,11 @@ final class JsonSchema implements SingleTypeSchema {
     }
 
     @Override
+    public PayloadCheck compileCheck() {
+        return new JsonPayloadCheck(new JsonSchemaValidator(source, false), title);
+    }
+
+    @Override
     public @Nullable Object decode(ByteBuffer payload) {
         return JsonValues.parse(Bytes.toText(payload));
     }
@@ -51,7 +56,7 @@ final class JsonSchema implements SingleTypeSchema {
     @Override
     public synchronized byte[] encode(@Nullable Object value) {
         if (validator == null) {
-            validator = new JsonSchemaValidator(source);
+            validator = new JsonSchemaValidator(source, true);
         }
         var text = Json.of(value);
         validator.validate(text);

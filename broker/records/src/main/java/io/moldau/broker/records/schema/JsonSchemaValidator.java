@@ -1,51 +1,80 @@
 package io.moldau.broker.records.schema;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.Error;
 import com.networknt.schema.ExecutionContext;
-import com.networknt.schema.InputFormat;
+import com.networknt.schema.FailFastAssertionException;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
+import com.networknt.schema.annotation.Annotations;
 import com.networknt.schema.path.PathType;
-import com.networknt.schema.regex.RegularExpression;
 import io.moldau.broker.records.value.CodecException;
-import io.moldau.broker.text.ClientRegex;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /// Validates JSON against a schema. A `$ref` can name only the schema's own references; nothing is
-/// loaded from the network or from files.
+/// loaded from the network or from files. Thread-safe.
 final class JsonSchemaValidator {
     /// The base of relative references.
     private static final String BASE = "registry://schema/";
 
-    /// References can make the number of steps exponential in the size of the schema.
-    private static final int STEPS_MAX = 2_000_000;
+    private static final String DIALECT = "$schema";
 
+    private final JsonPatterns patterns = new JsonPatterns();
     private final com.networknt.schema.Schema schema;
 
-    JsonSchemaValidator(SchemaSource source) {
+    /// @param checksFormats whether `format` is an assertion in the drafts that recommend it
+    JsonSchemaValidator(SchemaSource source, boolean checksFormats) {
         var config =
                 SchemaRegistryConfig.builder()
                         .locale(Locale.ENGLISH)
                         .pathType(PathType.JSON_PATH)
                         .preloadSchema(false)
-                        .regularExpressionFactory(JsonSchemaValidator::linearRegex)
+                        .formatAssertionsEnabled(checksFormats ? null : Boolean.FALSE)
+                        .regularExpressionFactory(patterns)
                         .build();
         try {
+            var root = read(source.text());
+            var references = new LinkedHashMap<String, String>();
+            source.references()
+                    .forEach((name, text) -> references.put(name, read(text).toString()));
+            var resolved = new SchemaSource(source.format(), source.text(), references);
             schema =
                     SchemaRegistry.withDefaultDialect(
                                     SpecificationVersion.DRAFT_7,
                                     builder ->
                                             builder.schemaRegistryConfig(config)
-                                                    .schemas(iri -> reference(source, iri)))
-                            .getSchema(
-                                    SchemaLocation.of(BASE + "root"),
-                                    source.text(),
-                                    InputFormat.JSON);
+                                                    .schemas(iri -> reference(resolved, iri)))
+                            .getSchema(SchemaLocation.of(BASE + "root"), root);
         } catch (RuntimeException | StackOverflowError invalid) {
             throw CodecException.of("The JSON Schema is invalid", invalid);
         }
+    }
+
+    /// As in Confluent's clients, a schema of an unknown draft is one of draft 7.
+    private JsonNode read(String text) {
+        var tree = JsonPayloads.parseSchema(text);
+        if (tree instanceof ObjectNode object && object.has(DIALECT)) {
+            var path = withoutScheme(object.path(DIALECT).asText());
+            object.put(
+                    DIALECT,
+                    Arrays.stream(SpecificationVersion.values())
+                            .filter(draft -> withoutScheme(draft.getDialectId()).equals(path))
+                            .findFirst()
+                            .orElse(SpecificationVersion.DRAFT_7)
+                            .getDialectId());
+        }
+        patterns.preload(tree);
+        return tree;
+    }
+
+    private static String withoutScheme(String dialect) {
+        return dialect.replaceAll("^https?:|#$", "");
     }
 
     /// The library resolves a relative name against the `$id` of the schema that refers to it.
@@ -62,37 +91,105 @@ final class JsonSchemaValidator {
                         .orElse(null);
     }
 
-    private static RegularExpression linearRegex(String regex) {
-        var pattern = ClientRegex.compile(regex);
-        return text -> pattern.matcher(text).find();
+    /// Returns the heap of the compiled patterns.
+    long patternBytes() {
+        return patterns.memoryBytes();
     }
 
+    /// @throws CodecException unless the text is a valid value
     void validate(String json) {
-        var context =
-                new ExecutionContext(schema.createExecutionContext().getExecutionConfig()) {
-                    private int steps;
+        var error = firstError(json);
+        if (error != null) {
+            throw CodecException.of("The value violates the JSON Schema", error.toString());
+        }
+    }
 
-                    @Override
-                    public void evaluationPathAddLast(String token) {
-                        if (++steps > STEPS_MAX) {
-                            throw new IllegalStateException(
-                                    "it takes more than %s steps".formatted(STEPS_MAX));
-                        }
-                        super.evaluationPathAddLast(token);
-                    }
-                };
-        String violation;
+    /// Returns null if the text is a valid value.
+    ///
+    /// @throws CodecException if the schema is faulty, or the validation exceeds its budget
+    @Nullable Violation findViolation(String json) {
         try {
-            violation =
-                    schema.validate(context, json, InputFormat.JSON).stream()
-                            .findFirst()
-                            .map(Object::toString)
-                            .orElse(null);
+            var error = firstError(JsonPayloads.parse(json), json.length());
+            return error == null ? null : violationOf(error);
+        } catch (InvalidPayload malformed) {
+            return malformed.violation();
+        }
+    }
+
+    private @Nullable Error firstError(String json) {
+        try {
+            return firstError(JsonPayloads.parse(json), json.length());
+        } catch (InvalidPayload tooLarge) {
+            throw new CodecException(tooLarge.violation().message());
+        }
+    }
+
+    private @Nullable Error firstError(JsonNode value, int chars) {
+        var budget = new ValidationBudget(chars);
+        var context = new BudgetedContext(schema.createExecutionContext(), budget);
+        try {
+            ScopedValue.where(ValidationBudget.CURRENT, budget)
+                    .run(() -> schema.validate(context, value));
+            return context.getErrors().isEmpty() ? null : context.getErrors().getFirst();
+        } catch (FailFastAssertionException first) {
+            return first.getError();
         } catch (RuntimeException | StackOverflowError invalid) {
             throw CodecException.of("The JSON Schema cannot be applied", invalid);
         }
-        if (violation != null) {
-            throw CodecException.of("The value violates the JSON Schema", violation);
+    }
+
+    private static Violation violationOf(Error error) {
+        var cause =
+                CodecException.of(
+                        "It breaks the rule '%s'".formatted(error.getKeyword()),
+                        error.getMessage());
+        var invalid = new InvalidPayload(String.valueOf(cause.getMessage()));
+        if (error.getProperty() != null) {
+            invalid.in(error.getProperty());
+        }
+        for (var path = error.getInstanceLocation();
+                path.getParent() != null;
+                path = path.getParent()) {
+            invalid.in(path.getName(-1));
+        }
+        return invalid.violation();
+    }
+
+    /// Stops at the first error, except within alternatives.
+    private static final class BudgetedContext extends ExecutionContext {
+        private final ValidationBudget budget;
+
+        BudgetedContext(ExecutionContext defaults, ValidationBudget budget) {
+            super(defaults.getExecutionConfig());
+            this.budget = budget;
+            setFailFast(true);
+        }
+
+        @Override
+        public void evaluationPathAddLast(String token) {
+            addStep();
+            super.evaluationPathAddLast(token);
+        }
+
+        @Override
+        public void addError(Error error) {
+            addStep();
+            super.addError(error);
+        }
+
+        @Override
+        public Annotations getAnnotations() {
+            budget.addAnnotation();
+            return super.getAnnotations();
+        }
+
+        /// The library collects all errors of an alternative, but the first one fails it.
+        private void addStep() {
+            budget.addStep();
+            var errors = getErrors();
+            if (errors.size() > 1) {
+                errors.subList(1, errors.size()).clear();
+            }
         }
     }
 }

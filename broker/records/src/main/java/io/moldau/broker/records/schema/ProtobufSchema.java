@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.ByteUtils;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// The wire format selects one by its path of indexes, from the top level through the nested types:
 /// a count and the indexes, as zigzag varints. A count of 0 means the first type of the file.
 record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema {
+    static final String NO_TYPE =
+            "The message indexes after the schema id select no type of the Protobuf schema.";
+
     static Schema parse(SchemaSource source) {
         return of(ProtoFiles.link(source));
     }
@@ -41,10 +45,10 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
         try {
             int count = ByteUtils.readVarint(afterId);
             var type = file.getMessageTypes().get(count == 0 ? 0 : ByteUtils.readVarint(afterId));
-            for (int i = 1; i < count; i++) {
-                type = nested(type, ByteUtils.readVarint(afterId));
+            for (int i = 1; i < count && type != null; i++) {
+                type = nestedByIndex(type).get(ByteUtils.readVarint(afterId));
             }
-            if (count >= 0) {
+            if (count >= 0 && type != null) {
                 return new MessageCodec(type, types);
             }
         } catch (IndexOutOfBoundsException
@@ -52,19 +56,27 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
                 | IllegalArgumentException _) {
             // Reported below.
         }
-        throw new CodecException(
-                "The message indexes after the schema id select no type of the Protobuf schema.");
+        throw new CodecException(NO_TYPE);
     }
 
-    /// Some serializers do not count the types that the compiler generates for maps.
-    private static Descriptor nested(Descriptor parent, int index) {
-        var type = parent.getNestedTypes().get(index);
-        return type.getOptions().getMapEntry()
-                ? parent.getNestedTypes().stream()
-                        .filter(each -> !each.getOptions().getMapEntry())
-                        .toList()
-                        .get(index)
-                : type;
+    /// Returns the nested type that each index selects, or null. Some serializers do not count the
+    /// types that the compiler generates for maps.
+    static List<@Nullable Descriptor> nestedByIndex(Descriptor parent) {
+        var types = new ArrayList<@Nullable Descriptor>(parent.getNestedTypes());
+        var declared = new ArrayList<>(parent.getNestedTypes());
+        declared.removeIf(each -> each.getOptions().getMapEntry());
+        for (var type : parent.getNestedTypes()) {
+            int index = type.getIndex();
+            if (type.getOptions().getMapEntry()) {
+                types.set(index, index < declared.size() ? declared.get(index) : null);
+            }
+        }
+        return types;
+    }
+
+    @Override
+    public PayloadCheck compileCheck() {
+        return new ProtobufPayloadCheck(file);
     }
 
     @Override

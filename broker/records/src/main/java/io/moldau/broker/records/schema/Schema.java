@@ -20,4 +20,7 @@ public interface Schema {
 
     /// Returns the [PayloadCodec#name] of each type that has one.
     List<String> typeNames();
+
+    /// @throws io.moldau.broker.records.value.CodecException if the schema is invalid
+    PayloadCheck compileCheck();
 }

@@ -48,8 +48,8 @@ class JsonSchemaTest {
 
             assertThatThrownBy(() -> encode("{'$ref': '" + url + "'}", "1"))
                     .hasMessageContaining("JSON Schema");
-            assertThatThrownBy(() -> encode("{'$schema': '" + url + "'}", "1"))
-                    .hasMessageContaining("JSON Schema");
+            assertThatThrownBy(() -> encode("{'$schema': '" + url + "', 'type': 'string'}", "1"))
+                    .hasMessageContaining("violates the JSON Schema");
             assertThat(server.accept()).isNull();
         }
     }
