@@ -38,6 +38,39 @@ class ClientRegexTest {
         assertThat(ClientRegex.compile(regex).matches(new UUID(1, 2).toString())).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"(?i)\u1c80", "(?si:[a-\\x{2000}])", "(?i)[--\u2000]", "(?i)\\x{001C88}"})
+    void lettersThatTheLibraryCannotFoldAreRejected(String regex) {
+        assertThatThrownBy(() -> ClientRegex.compile(regex))
+                .hasMessageContaining("cannot ignore the case");
+    }
+
+    @Test
+    void otherLettersAreFolded() {
+        assertThat(
+                        ClientRegex.compile("(?i)a-\u4e01[a-z\u4e00-\u9fa5]+")
+                                .matches("A-\u4e01B\u4e01"))
+                .isTrue();
+    }
+
+    @Test
+    void unicodeClassesCountWithTheirTables() {
+        assertThatThrownBy(() -> ClientRegex.compile("\\pL".repeat(5_000)))
+                .hasMessageContaining("too large");
+    }
+
+    @Test
+    void aBudgetLimitsTheSumOfDifferentExpressions() {
+        var budget = new RegexBudget();
+        budget.compile("(a{999}){99}1");
+        budget.compile("(a{999}){99}2");
+        budget.compile("(a{999}){99}1");
+
+        assertThatThrownBy(() -> budget.compile("(a{999}){99}3"))
+                .isInstanceOf(RegexBudget.TooLargeException.class);
+    }
+
     @Test
     void aLongListOfNamesIsAccepted() {
         assertThat(ClientRegex.compile("orders|".repeat(1000) + "last").matches("last")).isTrue();
