@@ -7,7 +7,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import org.apache.avro.NameValidator;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.EncoderFactory;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// has no length.
 record AvroSchema(org.apache.avro.Schema schema) implements SingleTypeSchema {
     static Schema parse(SchemaSource source) {
-        // Registries accept names and defaults that current versions of Avro reject.
-        var parser =
-                new org.apache.avro.Schema.Parser(NameValidator.NO_VALIDATION)
-                        .setValidateDefaults(false);
+        var parser = new AvroParser(() -> {});
         try {
             source.references().values().stream().distinct().forEach(parser::parse);
             return new AvroSchema(parser.parse(source.text()));

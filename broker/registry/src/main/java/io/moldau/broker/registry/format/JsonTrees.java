@@ -38,7 +38,38 @@ public final class JsonTrees {
                     .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
                     .build();
 
+    /// For each container, member and element.
+    private static final int VALUE_BYTES = 100;
+
     private JsonTrees() {}
+
+    /// Returns an upper bound of the memory of a text and its tree.
+    public static long treeBytes(String text) {
+        long bytes = 4L * text.length() + VALUE_BYTES;
+        boolean isInString = false;
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            if (next == '"') {
+                isInString = !isInString;
+            } else if (isInString) {
+                i += next == '\\' ? 1 : 0;
+            } else if (next == '/') {
+                // A comment may contain a single quotation mark.
+                return bytes + (long) VALUE_BYTES * structuralChars(text, i);
+            } else if (isStructural(next)) {
+                bytes += VALUE_BYTES;
+            }
+        }
+        return bytes;
+    }
+
+    private static long structuralChars(String text, int start) {
+        return text.chars().skip(start).filter(JsonTrees::isStructural).count();
+    }
+
+    private static boolean isStructural(int character) {
+        return character == '{' || character == '[' || character == ',' || character == ':';
+    }
 
     /// @throws InvalidSchemaException if the text is not one JSON value
     public static JsonNode parse(String text) {

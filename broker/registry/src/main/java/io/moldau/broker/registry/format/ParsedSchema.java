@@ -1,11 +1,19 @@
 package io.moldau.broker.registry.format;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.moldau.proto.registry.SchemaType;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
-/// A valid schema, with those that it refers to.
+/// A schema, with those that it refers to. Parsing accepts whatever another registry may hold;
+/// [#validate] has the rules for a new schema.
 @NullMarked
 public interface ParsedSchema {
     /// For the braces and brackets of a schema's text.
@@ -18,6 +26,17 @@ public interface ParsedSchema {
         if (chars > NAME_CHARS_MAX) {
             throw new InvalidSchemaException(
                     "A name is longer than %s characters.".formatted(NAME_CHARS_MAX));
+        }
+    }
+
+    static UUID fingerprintOf(String text) {
+        try {
+            var bytes =
+                    ByteBuffer.wrap(
+                            MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+            return new UUID(bytes.getLong(), bytes.getLong());
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("the JDK does not provide SHA-256", impossible);
         }
     }
 
@@ -45,8 +64,26 @@ public interface ParsedSchema {
         return JsonTrees.indented(JsonTrees.parse(canonicalText()));
     }
 
+    /// Returns a value that two schemas of one type share if they count as equal, apart from their
+    /// lists of references. Such schemas read every record alike. The value is never stored.
+    default UUID fingerprint(boolean normalizes, Deadline deadline) {
+        return fingerprintOf(normalizes ? normalizedText() : canonicalText());
+    }
+
     /// Applies the rules for a new schema that one from another registry need not meet.
-    default void validate(Deadline deadline) {}
+    ///
+    /// @param isStrict the setting `validateNewSchemas`
+    default void validate(boolean isStrict, Deadline deadline) {}
+
+    /// Returns the names of the fields that are not nested in another field.
+    default Set<String> topLevelFields() {
+        return Set.of();
+    }
+
+    /// Like [#problemsReading], for the compatibility policy `LENIENT`.
+    default List<Incompatibility> problemsReadingLeniently(ParsedSchema writer, Deadline deadline) {
+        return problemsReading(writer, deadline);
+    }
 
     /// Returns why this schema cannot read all data that was written with `writer`. Each type
     /// overrides this for writers of the same type.

@@ -144,7 +144,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
 
     private List<String> problems(
             Candidate candidate, List<Version> versions, SchemasImage registry, Deadline deadline) {
-        candidate.parsed().validate(deadline);
+        candidate.parsed().validate(true, deadline);
         return CompatibilityCheck.problems(
                 candidate.parsed(),
                 NEW_SCHEMA,

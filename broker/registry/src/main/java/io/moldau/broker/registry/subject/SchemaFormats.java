@@ -26,7 +26,7 @@ public final class SchemaFormats {
         deadline.check();
         try {
             return switch (type) {
-                case AVRO -> ParsedAvroSchema.parse(text, references);
+                case AVRO -> ParsedAvroSchema.parse(text, references, deadline);
                 case PROTOBUF -> ParsedProtobufSchema.parse(text, references, deadline);
                 case JSON -> ParsedJsonSchema.parse(text, references, deadline);
                 case UNRECOGNIZED ->
@@ -35,5 +35,13 @@ public final class SchemaFormats {
         } catch (StackOverflowError tooDeep) {
             throw InvalidSchemaException.of("The schema is invalid", tooDeep);
         }
+    }
+
+    /// Returns false if a stored schema of the same type, whose digests differ, cannot have the
+    /// fingerprint of `schema`. This takes much less time than parsing it with its references.
+    public static boolean mayEqual(ParsedSchema schema, String storedText, Deadline deadline) {
+        return schema instanceof ParsedAvroSchema avro
+                ? avro.mayEqual(storedText, deadline)
+                : schema.type() != SchemaType.JSON;
     }
 }

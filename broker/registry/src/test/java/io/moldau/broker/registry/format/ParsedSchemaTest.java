@@ -170,7 +170,7 @@ class ParsedSchemaTest {
                     JSON     | {'properties':{'a':1}}                                                         | not a JSON Schema
                     """)
     void anInvalidSchemaIsRejectedWithItsCause(SchemaType type, String text, String cause) {
-        assertThatThrownBy(() -> parse(type, text).validate(TestSchemas.deadline()))
+        assertThatThrownBy(() -> parse(type, text).validate(true, TestSchemas.deadline()))
                 .isInstanceOf(InvalidSchemaException.class)
                 .hasMessageContaining(cause);
     }

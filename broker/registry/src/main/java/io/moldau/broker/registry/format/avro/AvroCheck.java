@@ -6,8 +6,11 @@ import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.Incompatibility;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,11 +34,16 @@ final class AvroCheck {
                     Schema.Type.STRING, Set.of(Schema.Type.BYTES),
                     Schema.Type.BYTES, Set.of(Schema.Type.STRING));
 
+    private static final Set<Schema.Type> CONTAINERS =
+            Set.of(Schema.Type.ARRAY, Schema.Type.MAP, Schema.Type.UNION);
+    private static final int ENTRY_BYTES = 150;
+
     private record Pair(Schema reader, Schema writer, String location) {}
 
     private final Deadline deadline;
     private final Deque<Pair> pending = new ArrayDeque<>();
-    private final Set<List<String>> visited = new HashSet<>();
+    private final IdentityHashMap<Schema, Set<Schema>> visited = new IdentityHashMap<>();
+    private final IdentityHashMap<Schema, Map<String, Integer>> indexes = new IdentityHashMap<>();
     private final List<Incompatibility> problems = new ArrayList<>();
 
     AvroCheck(Deadline deadline) {
@@ -56,8 +64,7 @@ final class AvroCheck {
                 var selected = select(pair.reader(), branch);
                 if (selected == null) {
                     report(pair.location(), mismatch(pair.reader(), branch));
-                } else if (!isNamed(branch)
-                        || visited.add(List.of(selected.getFullName(), branch.getFullName()))) {
+                } else if (!isNamed(branch) || isFirstVisit(selected, branch)) {
                     compare(selected, branch, pair.location());
                 }
             }
@@ -72,25 +79,81 @@ final class AvroCheck {
     /// Returns the reader's branch for a writer's type, or null.
     private @Nullable Schema select(Schema reader, Schema writer) {
         deadline.step();
+        if (!reader.isUnion()
+                && reader.getType() == writer.getType()
+                && (!isNamed(reader) || reader.getName().equals(writer.getName()))) {
+            return reader;
+        }
         var index = reader.isUnion() ? reader.getIndexNamed(writer.getFullName()) : null;
         if (index != null && reader.getTypes().get(index).getType() == writer.getType()) {
             return reader.getTypes().get(index);
         }
-        for (var branch : branches(reader)) {
-            deadline.step();
-            boolean matches =
-                    branch.getType() != writer.getType()
-                            ? PROMOTIONS
-                                    .getOrDefault(writer.getType(), Set.of())
-                                    .contains(branch.getType())
-                            : !isNamed(branch)
-                                    || branch.getName().equals(writer.getName())
-                                    || branch.getAliases().contains(writer.getFullName());
-            if (matches) {
-                return branch;
-            }
+        var known = indexes.computeIfAbsent(reader, this::indexOf);
+        var type = writer.getType();
+        return (isNamed(writer)
+                        ? Stream.of(
+                                type + " " + writer.getName(), type + "=" + writer.getFullName())
+                        : Stream.concat(
+                                        Stream.of(type),
+                                        PROMOTIONS.getOrDefault(type, Set.of()).stream())
+                                .map(Schema.Type::name))
+                .map(known::get)
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder())
+                .map(branches(reader)::get)
+                .orElse(null);
+    }
+
+    /// Returns the position of the first branch for each type, name and alias.
+    private Map<String, Integer> indexOf(Schema reader) {
+        var index = new HashMap<String, Integer>();
+        var branches = branches(reader);
+        for (int i = 0; i < branches.size(); i++) {
+            var branch = branches.get(i);
+            var type = branch.getType();
+            var keys =
+                    isNamed(branch)
+                            ? Stream.concat(
+                                    Stream.of(type + " " + branch.getName()),
+                                    branch.getAliases().stream().map(alias -> type + "=" + alias))
+                            : Stream.of(type.name());
+            int position = i;
+            keys.forEach(key -> {
+                remember(key.length());
+                index.putIfAbsent(key, position);
+            });
         }
-        return null;
+        return index;
+    }
+
+    private void remember(int chars) {
+        deadline.step();
+        deadline.hold(ENTRY_BYTES + 2L * chars);
+    }
+
+    private void add(Schema reader, Schema writer, String location) {
+        if (reader.getType() != writer.getType()
+                || isNamed(reader)
+                || CONTAINERS.contains(reader.getType())) {
+            remember(location.length());
+            pending.add(new Pair(reader, writer, location));
+        }
+    }
+
+    private boolean isFirstVisit(Schema reader, Schema writer) {
+        // The hash codes of names can be made to collide; those of identities cannot.
+        var writers =
+                visited.computeIfAbsent(
+                        reader,
+                        _ -> {
+                            remember(0);
+                            return Collections.newSetFromMap(new IdentityHashMap<>(2));
+                        });
+        if (!writers.add(writer)) {
+            return false;
+        }
+        remember(0);
+        return true;
     }
 
     private static String mismatch(Schema reader, Schema writer) {
@@ -112,17 +175,15 @@ final class AvroCheck {
     private void compare(Schema reader, Schema writer, String location) {
         switch (reader.getType()) {
             case ARRAY ->
-                    pending.add(
-                            new Pair(
-                                    reader.getElementType(),
-                                    writer.getElementType(),
-                                    Incompatibility.within(location, "[]")));
+                    add(
+                            reader.getElementType(),
+                            writer.getElementType(),
+                            Incompatibility.within(location, "[]"));
             case MAP ->
-                    pending.add(
-                            new Pair(
-                                    reader.getValueType(),
-                                    writer.getValueType(),
-                                    Incompatibility.within(location, "{}")));
+                    add(
+                            reader.getValueType(),
+                            writer.getValueType(),
+                            Incompatibility.within(location, "{}"));
             case RECORD ->
                     reader.getFields()
                             .forEach(field ->
@@ -139,6 +200,7 @@ final class AvroCheck {
                 }
             }
             case ENUM -> {
+                deadline.step(writer.getEnumSymbols().size());
                 var missing =
                         writer.getEnumSymbols().stream()
                                 .filter(symbol -> !reader.hasEnumSymbol(symbol))
@@ -155,7 +217,7 @@ final class AvroCheck {
     }
 
     private void compare(Schema.Field field, Schema writer, String location) {
-        deadline.step();
+        deadline.step(1 + field.aliases().size());
         var written =
                 Stream.concat(Stream.of(field.name()), field.aliases().stream())
                         .distinct()
@@ -167,15 +229,21 @@ final class AvroCheck {
                     location,
                     "The name and the aliases of the reader's field match several fields of the writer.");
         } else if (written.size() == 1) {
-            pending.add(new Pair(field.schema(), written.getFirst().schema(), location));
+            add(field.schema(), written.getFirst().schema(), location);
         } else if (!field.hasDefaultValue()) {
             report(
                     location,
                     "The writer lacks this field, and the reader has no default for it. Only a field with a default can be added or removed.");
+        } else if (!AvroRules.hasUsableDefault(field, deadline)) {
+            report(
+                    location,
+                    "The writer lacks this field, and the reader's default for it is not a value of its type.");
         }
     }
 
     private void report(String location, String rule) {
-        problems.add(new Incompatibility(location, rule));
+        if (problems.size() < Incompatibility.REPORTED_MAX) {
+            problems.add(new Incompatibility(location, rule));
+        }
     }
 }

@@ -1,63 +1,93 @@
 package io.moldau.broker.registry.format.avro;
 
-import static io.moldau.broker.records.value.CodecException.quote;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import io.moldau.broker.records.schema.AvroParser;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.Incompatibility;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.format.JsonTrees;
 import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.proto.registry.SchemaType;
-import java.util.ArrayDeque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.avro.AvroRuntimeException;
-import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
-import org.apache.avro.util.internal.Accessor;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /// An Avro schema. Its canonical text is what Avro's library writes, with the types of references
 /// as names. Avro's own "parsing canonical form" would drop defaults and logical types.
 @NullMarked
 public record ParsedAvroSchema(Schema schema, String canonicalText) implements ParsedSchema {
-    @SuppressWarnings({
-        "deprecation",
-        "CatchingUnchecked"
-    }) // No other method leaves out known types.
-    public static ParsedAvroSchema parse(String text, SequencedMap<String, String> references) {
-        var tree = JsonTrees.parseWithComments(text);
-        checkNameLengths(tree);
-        // The library's validation of defaults can take exponential time; see `validate`.
-        var parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
+    /// The library's tree and two copies of the types; later, the types and two sorted trees.
+    private static final int TREES = 3;
+
+    /// For each call of the parser's `progress`. A use of a later type has a placeholder.
+    private static final int TYPE_BYTES = 200;
+
+    @SuppressWarnings("deprecation") // No other method leaves out known types.
+    public static ParsedAvroSchema parse(
+            String text, SequencedMap<String, String> references, Deadline deadline) {
+        var parser =
+                new AvroParser(() -> {
+                    // One definition may be compared with a large one of the same name.
+                    deadline.step(100);
+                    deadline.hold(TYPE_BYTES);
+                });
+        var known =
+                references.values().stream()
+                        .distinct()
+                        .map(each -> parse(each, parser, deadline))
+                        .toList();
+        var schema = parse(text, parser, deadline);
+        return new ParsedAvroSchema(schema, described(() -> schema.toString(known, false)));
+    }
+
+    private static Schema parse(String text, AvroParser parser, Deadline deadline) {
+        deadline.hold(TREES * JsonTrees.treeBytes(text));
+        deadline.hold(nameBytes(JsonTrees.parseWithComments(text), 0));
+        deadline.check();
+        return described(() -> parser.parse(text));
+    }
+
+    /// Lets the exceptions of the deadline and of the node's memory budget pass.
+    private static <T> T described(Supplier<T> work) {
         try {
-            var known = references.values().stream().distinct().map(parser::parse).toList();
-            var schema = parser.parse(text);
-            return new ParsedAvroSchema(schema, schema.toString(known, false));
-        } catch (RuntimeException invalid) {
-            var name = tree.has("type") ? tree.path("type") : tree;
-            if (name.isTextual()
-                    && String.valueOf(invalid.getMessage()).contains("UnresolvedSchema")) {
-                throw new InvalidSchemaException(
-                        "The Avro type %s is not defined. Add a reference to its subject."
-                                .formatted(quote(name.asText())));
-            }
+            return work.get();
+        } catch (AvroRuntimeException
+                | IllegalArgumentException
+                | IllegalStateException
+                | NullPointerException
+                | ClassCastException
+                | IndexOutOfBoundsException
+                | UnsupportedOperationException invalid) {
             throw InvalidSchemaException.of("The Avro schema is invalid", invalid);
         }
     }
 
-    private static void checkNameLengths(JsonNode node) {
-        if (node.has("type")) {
-            ParsedSchema.checkNameLength(
-                    Math.max(
-                            node.path("name").asText().length(),
-                            node.path("namespace").asText().length()));
+    /// Checks the lengths of names, and returns the memory for the copies of namespaces in them.
+    /// The library also keeps the names of members, across requests.
+    private static long nameBytes(JsonNode node, int namespaceChars) {
+        if (node.isTextual()) {
+            return 6L * namespaceChars;
         }
-        node.forEach(ParsedAvroSchema::checkNameLengths);
+        int chars = namespaceChars;
+        if (node.has("type")) {
+            var name = node.path("name").asText();
+            int declared = node.path("namespace").asText().length();
+            ParsedSchema.checkNameLength(Math.max(name.length(), declared));
+            chars = Math.max(chars, Math.max(declared, name.lastIndexOf('.')));
+        }
+        node.fieldNames().forEachRemaining(name -> ParsedSchema.checkNameLength(name.length()));
+        long bytes = 0;
+        for (var child : node) {
+            bytes += nameBytes(child, chars);
+        }
+        return bytes;
     }
 
     @Override
@@ -68,7 +98,7 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
     @Override
     public List<Incompatibility> problemsReading(ParsedSchema writer, Deadline deadline) {
         return writer instanceof ParsedAvroSchema avro
-                ? new AvroCheck(deadline).run(schema, avro.schema)
+                ? deadline.scoped(() -> new AvroCheck(deadline).run(schema, avro.schema))
                 : ParsedSchema.super.problemsReading(writer, deadline);
     }
 
@@ -77,106 +107,72 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
         return JsonTrees.sorted(JsonTrees.parse(canonicalText)).toString();
     }
 
+    /// Covers the types of references, because serializers send a schema with them inlined.
+    @Override
+    public UUID fingerprint(boolean normalizes, Deadline deadline) {
+        deadline.check();
+        JsonNode tree;
+        try {
+            tree = JsonTrees.parse(resolvedText());
+        } catch (InvalidSchemaException _) {
+            tree = JsonTrees.parse(canonicalText); // No request can be nested so deeply.
+        }
+        deadline.check();
+        AvroSpelling.unify(tree, normalizes);
+        return ParsedSchema.fingerprintOf(JsonTrees.sorted(tree).toString());
+    }
+
+    /// Returns false if the other text declares a record with another name or other fields.
+    public boolean mayEqual(String text, Deadline deadline) {
+        return deadline.scoped(() -> {
+            deadline.step(text.length() / 16);
+            deadline.hold(JsonTrees.treeBytes(text));
+            JsonNode other;
+            try {
+                other = JsonTrees.parseWithComments(text);
+            } catch (InvalidSchemaException _) {
+                return false;
+            }
+            if (!AvroSpelling.isRecord(other)) {
+                return true;
+            }
+            var name = other.path("name").asText();
+            return schema.getType() == Schema.Type.RECORD
+                    && schema.getName().equals(name.substring(name.lastIndexOf('.') + 1))
+                    && schema.getFields().size() == other.path("fields").size()
+                    && schema.getFields().stream()
+                            .allMatch(field ->
+                                    field.name()
+                                            .equals(
+                                                    other.path("fields")
+                                                            .path(field.pos())
+                                                            .path("name")
+                                                            .asText()));
+        });
+    }
+
     @Override
     public Optional<String> formatted(String format) {
+        return format.equals("resolved") ? Optional.of(resolvedText()) : Optional.empty();
+    }
+
+    private String resolvedText() {
         try {
-            return format.equals("resolved") ? Optional.of(schema.toString()) : Optional.empty();
+            return schema.toString();
         } catch (AvroRuntimeException | StackOverflowError tooDeep) {
             throw InvalidSchemaException.of("The references cannot be resolved", tooDeep);
         }
     }
 
     @Override
-    public void validate(Deadline deadline) {
-        var visited = new HashSet<String>();
-        var pending = new ArrayDeque<>(List.of(schema));
-        while (!pending.isEmpty()) {
-            deadline.step();
-            var next = pending.remove();
-            if (AvroCheck.isNamed(next)) {
-                if (!visited.add(next.getFullName())) {
-                    continue;
-                }
-                checkName(next.getName());
-            }
-            switch (next.getType()) {
-                case RECORD ->
-                        next.getFields()
-                                .forEach(field -> pending.add(checked(field, deadline).schema()));
-                case ENUM -> next.getEnumSymbols().forEach(ParsedAvroSchema::checkName);
-                case UNION -> pending.addAll(next.getTypes());
-                case ARRAY -> pending.add(next.getElementType());
-                case MAP -> pending.add(next.getValueType());
-                default -> {}
-            }
-        }
+    public void validate(boolean isStrict, Deadline deadline) {
+        AvroRules.validate(schema, isStrict, deadline);
     }
 
-    private static void checkName(String name) {
-        if (!name.matches("[\\p{L}_][\\p{L}\\p{Nd}_]*")) {
-            throw new InvalidSchemaException(
-                    "%s is not a valid name in Avro. Use letters, digits and underscores, and do not start with a digit."
-                            .formatted(quote(name)));
-        }
-    }
-
-    private static Schema.Field checked(Schema.Field field, Deadline deadline) {
-        checkName(field.name());
-        if (field.hasDefaultValue()
-                && !isValue(Accessor.defaultValue(field), field.schema(), 0, deadline)) {
-            throw new InvalidSchemaException(
-                    "The default %s of the field %s is not a value of its type."
-                            .formatted(quote(Accessor.defaultValue(field)), quote(field.name())));
-        }
-        return field;
-    }
-
-    private static boolean isValue(
-            @Nullable JsonNode value, Schema type, int depth, Deadline deadline) {
-        deadline.step();
-        if (value == null || depth > DEPTH_MAX) {
-            return false;
-        }
-        return switch (type.getType()) {
-            case NULL -> value.isNull();
-            case BOOLEAN -> value.isBoolean();
-            case INT -> value.isIntegralNumber() && value.canConvertToInt();
-            case LONG -> value.isIntegralNumber() && value.canConvertToLong();
-            case FLOAT, DOUBLE -> value.isNumber();
-            case STRING, BYTES, FIXED -> value.isTextual();
-            case ENUM -> value.isTextual() && type.hasEnumSymbol(value.textValue());
-            case ARRAY ->
-                    value.isArray()
-                            && value.valueStream()
-                                    .allMatch(each ->
-                                            isValue(
-                                                    each,
-                                                    type.getElementType(),
-                                                    depth + 1,
-                                                    deadline));
-            case MAP ->
-                    value.isObject()
-                            && value.valueStream()
-                                    .allMatch(each ->
-                                            isValue(
-                                                    each,
-                                                    type.getValueType(),
-                                                    depth + 1,
-                                                    deadline));
-            case UNION ->
-                    type.getTypes().stream()
-                            .anyMatch(branch -> isValue(value, branch, depth, deadline));
-            case RECORD ->
-                    value.isObject()
-                            && type.getFields().stream()
-                                    .allMatch(field ->
-                                            isValue(
-                                                    value.has(field.name())
-                                                            ? value.get(field.name())
-                                                            : Accessor.defaultValue(field),
-                                                    field.schema(),
-                                                    depth + 1,
-                                                    deadline));
-        };
+    @Override
+    public Set<String> topLevelFields() {
+        return schema.getType() == Schema.Type.RECORD
+                ? schema.getFields().stream().map(Schema.Field::name).collect(Collectors.toSet())
+                : Set.of();
     }
 }

@@ -25,6 +25,7 @@ public record ParsedJsonSchema(String canonicalText, JsonNode root, JsonReferenc
 
     public static ParsedJsonSchema parse(
             String text, SequencedMap<String, String> references, Deadline deadline) {
+        deadline.hold(3 * JsonTrees.treeBytes(text));
         var root = JsonTrees.parse(text);
         return new ParsedJsonSchema(
                 root.toString(), root, new JsonReferences(root, references, deadline));
