@@ -124,6 +124,10 @@ public enum FeatureLevel {
     /// schemas are remembered.
     SCHEMA_ID_RANGES(20),
 
+    /// Contexts, metadata and rule sets in the schema registry, its settings other than the
+    /// compatibility level, the mode and `normalize`, and the import over a soft deleted version.
+    SCHEMA_CONTEXTS(20),
+
     /// A link records which nodes may still write ACLs or offsets to its source.
     PENDING_SOURCE_WRITES(20),
 

@@ -215,7 +215,10 @@ public final class SnapshotCodec {
             write(SnapshotRecord.newBuilder().setRegistryState(state));
         }
         for (var schema :
-                sorted(registry.schemas().values(), Comparator.comparingInt(StoredSchema::id))) {
+                sorted(
+                        registry.schemas().values(),
+                        Comparator.comparing(StoredSchema::context)
+                                .thenComparingInt(StoredSchema::id))) {
             write(SnapshotRecord.newBuilder().setSchema(schema.toProto()));
         }
         for (var subject :

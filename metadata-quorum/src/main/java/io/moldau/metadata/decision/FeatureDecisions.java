@@ -15,6 +15,7 @@ import io.moldau.metadata.MetadataCommand.SecurityCommand;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.schema.RegistryLevels;
 import io.moldau.proto.link.LinkChange;
 import java.util.Comparator;
 import org.apache.kafka.common.protocol.Errors;
@@ -171,6 +172,11 @@ public final class FeatureDecisions {
         if (command instanceof MetadataCommand.ChangeRegistry
                 && !image.supports(FeatureLevel.SCHEMA_REGISTRY)) {
             return levelTooLow("The schema registry requires");
+        }
+        if (command instanceof MetadataCommand.ChangeRegistry(var change)
+                && !image.supports(FeatureLevel.SCHEMA_CONTEXTS)
+                && RegistryLevels.needsContexts(change)) {
+            return levelTooLow("Contexts, metadata, rules and this setting of schemas require");
         }
         if ((command instanceof MetadataCommand.ExpireOffsets
                         || command instanceof MetadataCommand.DropExpiredOffsets)

@@ -37,6 +37,16 @@ public record DeletedIds(TreePMap<Integer, UUID> digests, int forgottenEnd) {
         return all;
     }
 
+    DeletedIds withoutDigests() {
+        return digests.isEmpty()
+                ? this
+                : new DeletedIds(
+                        TreePMap.empty(),
+                        Math.max(
+                                forgottenEnd,
+                                Math.clamp(digests.lastKey() + 1L, 0, Integer.MAX_VALUE)));
+    }
+
     public DeletedSchemas toProto() {
         var proto = DeletedSchemas.newBuilder().setForgottenEnd(forgottenEnd);
         digests.forEach((id, digest) ->

@@ -21,9 +21,19 @@ public record SubjectImage(String name, long revision, Settings settings, List<V
     private static final Comparator<Version> BY_NUMBER = Comparator.comparingInt(Version::number);
     private static final List<String> TOPIC_SUFFIXES = List.of("-key", "-value");
 
-    public record Version(int number, int schemaId, boolean deleted, long timeMs) {}
+    /// @param context that of the subject, and so of the ID
+    public record Version(String context, int number, int schemaId, boolean deleted, long timeMs) {
+        public SchemaId key() {
+            return new SchemaId(context, schemaId);
+        }
+
+        public Version withDeleted(boolean isDeleted) {
+            return new Version(context, number, schemaId, isDeleted, timeMs);
+        }
+    }
 
     public static SubjectImage of(Subject proto) {
+        var context = Contexts.of(proto.getName());
         return new SubjectImage(
                 proto.getName(),
                 proto.getRevision(),
@@ -31,6 +41,7 @@ public record SubjectImage(String name, long revision, Settings settings, List<V
                 proto.getVersionsList().stream()
                         .map(each ->
                                 new Version(
+                                        context,
                                         each.getNumber(),
                                         each.getSchemaId(),
                                         each.getDeleted(),
@@ -39,8 +50,9 @@ public record SubjectImage(String name, long revision, Settings settings, List<V
     }
 
     /// Returns the topic whose permissions apply to a subject: `orders` for `orders-key` and
-    /// `orders-value`, and otherwise the subject's own name.
-    public static String topicOf(String subject) {
+    /// `orders-value`, and otherwise the subject's own name. The context does not count.
+    public static String topicOf(String qualified) {
+        var subject = Contexts.nameIn(qualified);
         for (var suffix : TOPIC_SUFFIXES) {
             if (subject.endsWith(suffix) && subject.length() > suffix.length()) {
                 return subject.substring(0, subject.length() - suffix.length());
@@ -65,7 +77,8 @@ public record SubjectImage(String name, long revision, Settings settings, List<V
     }
 
     public @Nullable Version version(int number) {
-        int index = Collections.binarySearch(versions, new Version(number, 0, false, 0), BY_NUMBER);
+        int index =
+                Collections.binarySearch(versions, new Version("", number, 0, false, 0), BY_NUMBER);
         return index < 0 ? null : versions.get(index);
     }
 
@@ -75,6 +88,22 @@ public record SubjectImage(String name, long revision, Settings settings, List<V
 
     public boolean hasSettings() {
         return !settings.equals(Settings.getDefaultInstance());
+    }
+
+    /// Returns true if it has a setting other than the mode.
+    public boolean hasConfig() {
+        return hasSettings()
+                && !settings.toBuilder().clearMode().build().equals(Settings.getDefaultInstance());
+    }
+
+    /// Returns the last version that is not deleted.
+    public @Nullable Version latest() {
+        for (var version : versions.reversed()) {
+            if (!version.deleted()) {
+                return version;
+            }
+        }
+        return null;
     }
 
     public boolean isEmpty() {

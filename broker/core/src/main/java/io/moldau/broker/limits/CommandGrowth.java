@@ -10,6 +10,7 @@ import io.moldau.metadata.MetadataCommand.ConfigOp;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.TxnOffsetCommit;
+import io.moldau.proto.registry.SubjectChange;
 import java.util.List;
 
 /// Estimates the heap that a command adds, until the next measurement of the image includes it.
@@ -82,6 +83,9 @@ final class CommandGrowth {
             // Each partition is also in a set, which is about twice as large as its offset.
             case TxnOffsetCommit commit -> INDEX_BYTES + 3L * commit.offsets().bytes().length;
             case AlterConfigs alter -> ofConfigs(alter, image);
+            case MetadataCommand.ChangeRegistry(var change)
+                    when change.getSubject().hasSettings() ->
+                    ofSettings(change.getSubject(), image);
             default -> 0;
         };
     }
@@ -110,6 +114,12 @@ final class CommandGrowth {
             entries += 1 + commits.size();
         }
         return entries;
+    }
+
+    private static long ofSettings(SubjectChange change, ClusterImage image) {
+        var before = image.schemas().subject(change.getSubject()).settings();
+        long bytes = HeapSize.of(change.getSettings()) - HeapSize.of(before);
+        return bytes > CONFIG_BYTES_IGNORED ? bytes : 0;
     }
 
     private static long ofConfigs(AlterConfigs alter, ClusterImage image) {

@@ -193,6 +193,10 @@ public final class LimitedStore implements MetadataStore {
                     Map.of(ResourceLimit.USERS, 1);
             case MetadataCommand.ChangeRegistry(var change) when addsEntry(change.getSubject()) ->
                     Map.of(ResourceLimit.SCHEMA_VERSIONS, 1);
+            case MetadataCommand.ChangeRegistry(var change)
+                    when !change.getContext().isEmpty()
+                            && !image.schemas().contexts().containsKey(change.getContext()) ->
+                    Map.of(ResourceLimit.SCHEMA_VERSIONS, 1);
             case IssueToken _ -> Map.of(ResourceLimit.TOKENS, 1);
             case AlterQuotas(var entity, var changes)
                     when !image.quotas().containsKey(entity)

@@ -101,7 +101,7 @@ record LinkOperations(LinkContext link) {
             link.apply(create);
         }
         if (link.image().schemas().schemas().keySet().stream()
-                .anyMatch(id -> id < IdRanges.FIRST_ID)) {
+                .anyMatch(key -> key.id() < IdRanges.FIRST_ID)) {
             response.addNotices(
                     "This cluster's schema registry has ids that the source's may have for other schemas. Before consumers of the copies use it, compare both with 'moldau schemas import --dry-run'.");
         }

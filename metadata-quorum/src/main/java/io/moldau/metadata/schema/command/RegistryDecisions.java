@@ -6,6 +6,7 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.SchemaIdDecisions;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.IdRanges;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
@@ -38,33 +39,64 @@ public final class RegistryDecisions {
     /// A schema refers to a version that would be deleted.
     public static final Errors REFERENCED = Errors.INVALID_CONFIG;
 
+    /// A context that would be deleted has schemas.
+    public static final Errors NOT_EMPTY = Errors.NON_EMPTY_GROUP;
+
+    /// With more contexts, the IDs of a deleted one are not remembered.
+    private static final int CONTEXTS_REMEMBERED_MAX = 1_000;
+
     private RegistryDecisions() {}
 
     public static Decision decide(RegistryChange change, ClusterImage image) {
         return switch (change.getKindCase()) {
             case SUBJECT -> change(change.getSubject(), image);
-            case NEXT_ID -> reserve(change.getNextId(), image);
+            case NEXT_ID -> reserve(change.getContext(), change.getNextId(), image);
+            case DELETE_CONTEXT -> deleteContext(change.getDeleteContext(), image);
             case RESTORE -> restore(change.getRestore(), image);
             case KIND_NOT_SET -> invalid(image);
         };
     }
 
-    private static Decision reserve(long nextId, ClusterImage image) {
+    private static Decision reserve(String context, long nextId, ClusterImage image) {
         return Decision.done(
                 SchemaIdDecisions.separate(
-                        with(image.schemas().withCounters(nextId, 0), image),
+                        with(image.schemas().withNextId(context, nextId), image),
                         IdRanges.containing(nextId - 1)));
+    }
+
+    private static Decision deleteContext(String prefix, ClusterImage image) {
+        var registry = image.schemas();
+        var context = registry.contexts().get(prefix);
+        if (context == null) {
+            return Decision.done(image);
+        }
+        if (context.schemas() > 0) {
+            return Decision.rejected(
+                    image,
+                    NOT_EMPTY,
+                    "The context '%s' has subjects. Delete them permanently first."
+                            .formatted(Contexts.name(prefix)));
+        }
+        boolean remembers = registry.contexts().size() <= CONTEXTS_REMEMBERED_MAX;
+        var changed = with(registry.withoutContext(prefix, remembers), image);
+        // In a range, the context does not count from 1 again.
+        return Decision.done(remembers ? changed : SchemaIdDecisions.separate(changed, List.of()));
     }
 
     private static Decision change(SubjectChange change, ClusterImage image) {
         var registry = image.schemas();
         var subject = registry.subject(change.getSubject());
         if (subject.revision() != change.getRevision()
-                || registry.subject(SchemasImage.GLOBAL).revision() != change.getGlobalRevision()) {
+                || registry.subject(Contexts.of(subject.name())).revision()
+                        != change.getGlobalRevision()
+                || registry.subject(Contexts.ROOT).revision() != change.getRootRevision()) {
             return stale(image);
         }
         return switch (change.getKindCase()) {
-            case ADD -> add(change.getAdd(), subject, image);
+            case ADD ->
+                    change.getAdd().getReplacesDeleted()
+                            ? replace(change.getAdd(), subject, image)
+                            : add(change.getAdd(), subject, image);
             case DELETE -> delete(change.getDelete(), subject, image);
             case SETTINGS ->
                     Decision.done(
@@ -73,10 +105,38 @@ public final class RegistryDecisions {
         };
     }
 
+    private static Decision replace(AddVersion add, SubjectImage subject, ClusterImage image) {
+        var registry = image.schemas();
+        var old = subject.version(add.getNumber());
+        var schema = StoredSchema.of(add.getSchema());
+        if (old == null || !old.deleted() || !add.getKeepsId()) {
+            return invalid(image);
+        }
+        if (old.key().equals(schema.key()) && !hasOther(registry, schema)) {
+            var versions =
+                    subject.versions().stream()
+                            .map(each -> each.equals(old) ? old.withDeleted(false) : each)
+                            .toList();
+            return Decision.accepted(
+                    with(registry.withChanged(subject.with(versions)), image),
+                    new Outcome.SchemaRegistered(registry.schemaOf(old)));
+        }
+        var deletion = DeleteVersions.newBuilder().addNumbers(old.number()).setPermanent(true);
+        var decision = delete(deletion.build(), subject, image);
+        if (decision.outcome() instanceof Outcome.Accepted) {
+            decision =
+                    add(add, decision.image().schemas().subject(subject.name()), decision.image());
+        }
+        return decision.outcome() instanceof Outcome.Accepted
+                ? decision
+                : new Decision(image, decision.outcome());
+    }
+
     private static Decision add(AddVersion add, SubjectImage subject, ClusterImage image) {
         var registry = image.schemas();
         var schema = StoredSchema.of(add.getSchema());
-        if (subject.name().equals(SchemasImage.GLOBAL)
+        if (Contexts.isContext(subject.name())
+                || !schema.context().equals(Contexts.of(subject.name()))
                 || add.getNumber() < 1
                 || subject.version(add.getNumber()) != null
                 || schema.id() < 0
@@ -103,23 +163,18 @@ public final class RegistryDecisions {
                         ? schema.id()
                         : registry.find(schema, add.getNormalizes())
                                 .map(same -> (long) same.id())
-                                .orElse(registry.newId());
+                                .orElse(registry.newId(schema.context()));
         if (id > Integer.MAX_VALUE) {
             return Decision.rejected(
                     image, Errors.POLICY_VIOLATION, "All schema ids have been used.");
         }
-        if (add.getKeepsId() && hasOther(registry, schema)) {
-            return Decision.rejected(
-                    image, CONFLICT, "The id %s belongs to another schema.".formatted(id));
+        var conflict =
+                add.getKeepsId() ? idConflictOf(registry, schema, add.getReusesDeletedId()) : null;
+        if (conflict != null) {
+            return Decision.rejected(image, CONFLICT, conflict);
         }
-        if (add.getKeepsId() && !add.getReusesDeletedId() && hadOther(registry, schema)) {
-            return Decision.rejected(
-                    image,
-                    CONFLICT,
-                    "The id %s may have belonged to another schema that was permanently deleted, so its records would be decoded wrongly. If no record or client has that id, use 'moldau schemas import --reuse-deleted-ids', or register with force=true."
-                            .formatted(id));
-        }
-        var version = new Version(add.getNumber(), (int) id, false, add.getTimeMs());
+        var version =
+                new Version(schema.context(), add.getNumber(), (int) id, false, add.getTimeMs());
         var changed =
                 registry.with(schema.withId((int) id)).withChanged(subject.plus(List.of(version)));
         if (!add.getKeepsId() && id == registry.ranges().next()) {
@@ -135,7 +190,7 @@ public final class RegistryDecisions {
     /// The registry that has assigned a kept ID may assign the following ones too.
     private static List<Integer> rangesOfNew(List<StoredSchema> kept, SchemasImage registry) {
         return kept.stream()
-                .filter(schema -> !registry.schemas().containsKey(schema.id()))
+                .filter(schema -> !registry.schemas().containsKey(schema.key()))
                 .flatMap(schema -> IdRanges.containing(schema.id()).stream())
                 .toList();
     }
@@ -164,8 +219,7 @@ public final class RegistryDecisions {
                 }
             }
             if (!delete.getPermanent()) {
-                remaining.add(
-                        new Version(version.number(), version.schemaId(), true, version.timeMs()));
+                remaining.add(version.withDeleted(true));
             }
         }
         var settings =
@@ -173,10 +227,9 @@ public final class RegistryDecisions {
         var changed =
                 image.schemas().withChanged(subject.with(List.copyOf(remaining)).with(settings));
         for (var version : subject.versions()) {
-            if (!changed.schemas().containsKey(version.schemaId())
+            if (!changed.schemas().containsKey(version.key())
                     && image.supports(FeatureLevel.SCHEMA_ID_RANGES)) {
-                var schema = image.schemas().schemaOf(version);
-                changed = changed.with(changed.deleted().plus(schema.id(), schema.digest()));
+                changed = changed.withDeleted(image.schemas().schemaOf(version));
             }
         }
         return Decision.done(with(changed, image));
@@ -190,7 +243,9 @@ public final class RegistryDecisions {
         }
         var registry = image.schemas().withCounters(part.getNextId(), 0);
         if (image.supports(FeatureLevel.SCHEMA_ID_RANGES)) {
-            registry = registry.with(registry.deleted().plus(part.getDeleted()));
+            registry =
+                    registry.with(registry.deleted().plus(part.getDeleted()))
+                            .plus(part.getContextsList());
         }
         var schemas = part.getSchemasList().stream().map(StoredSchema::of).toList();
         var ranges = new ArrayList<>(part.getTakenRangesList());
@@ -200,7 +255,7 @@ public final class RegistryDecisions {
                 return Decision.rejected(
                         image,
                         CONFLICT,
-                        "The id %s belongs to another schema.".formatted(schema.id()));
+                        "The id %s belongs to another schema.".formatted(schema.key()));
             }
             registry = registry.with(schema);
         }
@@ -223,21 +278,33 @@ public final class RegistryDecisions {
                                 .flatMap(schema -> schema.references().stream())
                                 .allMatch(reference -> loaded.version(reference.target()) != null)
                         && part.getSubjectsList().stream()
-                                .flatMap(subject -> subject.getVersionsList().stream())
-                                .allMatch(version ->
-                                        loaded.schemas().containsKey(version.getSchemaId()));
+                                .flatMap(subject -> SubjectImage.of(subject).versions().stream())
+                                .allMatch(version -> loaded.schemas().containsKey(version.key()));
         return isWhole ? Decision.done(avoiding(ranges, with(loaded, image))) : stale(image);
+    }
+
+    /// Returns why the schema cannot keep its ID, or null.
+    public static @Nullable String idConflictOf(
+            SchemasImage registry, StoredSchema schema, boolean reusesDeletedId) {
+        if (hasOther(registry, schema)) {
+            return "The id %s belongs to another schema.".formatted(schema.key());
+        }
+        return reusesDeletedId || !hadOther(registry, schema)
+                ? null
+                : "The id %s may have belonged to another schema that was permanently deleted, so its records would be decoded wrongly. If no record or client has that id, use 'moldau schemas import --reuse-deleted-ids', or register with force=true."
+                        .formatted(schema.key());
     }
 
     /// Returns true if the schema's ID belongs to a different one.
     public static boolean hasOther(SchemasImage registry, StoredSchema schema) {
-        var existing = registry.schemas().get(schema.id());
+        var existing = registry.schemas().get(schema.key());
         return existing != null && !existing.isSameAs(schema, false);
     }
 
     /// Returns true if the schema's ID is unused, but may have belonged to a different one.
     public static boolean hadOther(SchemasImage registry, StoredSchema schema) {
-        return !registry.schemas().containsKey(schema.id()) && registry.deleted().hadOther(schema);
+        return !registry.schemas().containsKey(schema.key())
+                && registry.deleted(schema.context()).hadOther(schema);
     }
 
     /// Returns a version of `added` that has another ID in the registry, or null.

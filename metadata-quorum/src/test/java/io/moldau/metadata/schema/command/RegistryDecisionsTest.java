@@ -14,6 +14,7 @@ import io.moldau.metadata.codec.SnapshotCodec;
 import io.moldau.metadata.decision.ClusterRecovery;
 import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.IdRanges;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
@@ -22,6 +23,7 @@ import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.registry.AddVersion;
 import io.moldau.proto.registry.Compatibility;
+import io.moldau.proto.registry.Contract;
 import io.moldau.proto.registry.DeleteVersions;
 import io.moldau.proto.registry.Mode;
 import io.moldau.proto.registry.RegistryChange;
@@ -50,19 +52,22 @@ class RegistryDecisionsTest {
         return SubjectChange.newBuilder()
                 .setSubject(subject)
                 .setRevision(image.schemas().subject(subject).revision())
-                .setGlobalRevision(image.schemas().subject(SchemasImage.GLOBAL).revision());
+                .setGlobalRevision(image.schemas().subject(Contexts.of(subject)).revision())
+                .setRootRevision(image.schemas().subject(Contexts.ROOT).revision());
     }
 
     private SubjectChange.Builder add(String subject, String text, SubjectVersion... references) {
         var digest = UUID.nameUUIDFromBytes(text.getBytes(UTF_8));
         var schema =
                 new StoredSchema(
+                        Contexts.of(subject),
                         0,
                         SchemaType.AVRO,
                         text,
                         Stream.of(references)
                                 .map(each -> new StoredSchema.Reference("name", each))
                                 .toList(),
+                        Contract.getDefaultInstance(),
                         digest,
                         digest,
                         digest);
@@ -152,6 +157,11 @@ class RegistryDecisionsTest {
         createLink("old", Set.of(7));
         apply(add("e", "z"));
         apply(delete("e", true));
+        apply(add(":.dev:a", "x"));
+        apply(add(":.dev:b", "y", new SubjectVersion(":.dev:a", 1)));
+        apply(add(":.gone:a", "x"));
+        apply(delete(":.gone:a", true));
+        accept(deleteContext(":.gone:"));
         apply(
                 checked("d")
                         .setSettings(
@@ -268,6 +278,67 @@ class RegistryDecisionsTest {
                 .containsExactly(1, id + 1, Integer.MAX_VALUE);
 
         assertThat(rangeOf(apply(add("e", "w")))).isNotEqualTo(rangeOf(id));
+    }
+
+    private static MetadataCommand deleteContext(String prefix) {
+        return new MetadataCommand.ChangeRegistry(
+                RegistryChange.newBuilder().setDeleteContext(prefix).build());
+    }
+
+    @Test
+    void eachContextCountsFromOneAndNeverAssignsAnIdAgain() {
+        assertThat(
+                        Stream.of(add("a", "x"), add(":.dev:a", "y"), add(":.dev:b", "x"))
+                                .map(this::apply))
+                .containsExactly(1, 1, 2);
+        assertThat(MetadataMachine.decide(deleteContext(":.dev:"), image).outcome())
+                .isInstanceOf(Outcome.Rejected.class);
+        assertThat(image.schemas().entries()).isEqualTo(4);
+
+        apply(delete(":.dev:a", true));
+        apply(delete(":.dev:b", true));
+        accept(deleteContext(":.dev:"));
+
+        assertThat(image.schemas().entries()).isEqualTo(1);
+        assertThat(importAs(2, ":.dev:a", "z")).isEqualTo(RegistryDecisions.CONFLICT);
+        assertThat(apply(add(":.dev:a", "z"))).isEqualTo(3);
+    }
+
+    @Test
+    void aContextLeavesTheIdsThatALostQuorumMayHaveAssigned() {
+        apply(add(":.dev:a", "x"));
+
+        image = ClusterRecovery.recover(image, 1, new Uuid(3, 5), Set.of(), 0).image();
+
+        assertThat(List.of(apply(add(":.dev:b", "y")), apply(add(":.new:b", "y"))))
+                .allMatch(id -> (Integer) id >= IdRanges.FIRST_ID);
+    }
+
+    @Test
+    void aChangeOfInheritedSettingsInvalidatesACheckInAContext() {
+        for (var scope : List.of(":.dev:", Contexts.ROOT)) {
+            var registration = add(":.dev:a", "x");
+            apply(checked(scope).setSettings(Settings.newBuilder().setMode(Mode.READONLY)));
+
+            assertThat(apply(registration)).isEqualTo(RegistryDecisions.STALE);
+        }
+    }
+
+    @Test
+    void aRejectedReplacementKeepsTheDeletedVersion() {
+        apply(add("a", "x"));
+        apply(delete("a", false));
+        var before = image.schemas();
+        var change = add("a", "y");
+        change.getAddBuilder()
+                .setNumber(1)
+                .setKeepsId(true)
+                .setReplacesDeleted(true)
+                .getSchemaBuilder()
+                .setId(1);
+
+        assertThat(apply(change)).isEqualTo(RegistryDecisions.CONFLICT);
+        assertThat(image.schemas()).isEqualTo(before);
     }
 
     @Test

@@ -5,6 +5,9 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.backup.command.RestoreDecisions;
+import io.moldau.metadata.schema.Contexts;
+import io.moldau.metadata.schema.RegistryLevels;
+import io.moldau.metadata.schema.SchemaId;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectVersion;
@@ -31,7 +34,7 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// A whole cluster gets all subjects. A single topic gets those that are named after it, under its
 /// new name, or if there are none, those that are named after record types. The versions that they
-/// refer to follow.
+/// refer to follow, and so do the subjects that they are aliases of. Each stays in its context.
 @NullMarked
 final class SchemaRestore {
     private static final int PART_BYTES = 512 << 10;
@@ -45,7 +48,7 @@ final class SchemaRestore {
     private final SchemasImage target;
     private final Restore restore;
     private final Set<SubjectVersion> visited = new HashSet<>();
-    private final Set<Integer> addedIds = new HashSet<>();
+    private final Set<SchemaId> addedIds = new HashSet<>();
     private final Set<String> conflicts = new LinkedHashSet<>();
     private final List<RestoredSchemas> parts = new ArrayList<>();
     private final List<Schema> partSchemas = new ArrayList<>();
@@ -73,12 +76,15 @@ final class SchemaRestore {
                         && backup.schemas().subjects().keySet().stream()
                                 .anyMatch(name -> belongsTo(name, topic, backup));
         for (var subject : new TreeMap<>(backup.schemas().subjects()).values()) {
-            if (topic == null || (!hasOwn && subject.name().matches(RECORD_NAME))) {
-                plan.add(subject, subject.name());
+            var name = Contexts.nameIn(subject.name());
+            if (topic == null || (!hasOwn && name.matches(RECORD_NAME))) {
+                plan.addWithAlias(subject, subject.name());
             } else if (belongsTo(subject.name(), topic, backup)) {
-                plan.add(
+                plan.addWithAlias(
                         subject,
-                        restore.getTopics(0).getName() + subject.name().substring(topic.length()));
+                        Contexts.of(subject.name())
+                                + restore.getTopics(0).getName()
+                                + name.substring(topic.length()));
             }
         }
         if (!plan.conflicts.isEmpty()) {
@@ -99,11 +105,16 @@ final class SchemaRestore {
                 && !RestoreDecisions.isOwn(restore, target)) {
             plan.addUsedIds();
         }
-        return plan.parts.stream()
-                .<MetadataCommand>map(part ->
-                        new MetadataCommand.ChangeRegistry(
-                                RegistryChange.newBuilder().setRestore(part).build()))
-                .toList();
+        var changes =
+                plan.parts.stream()
+                        .map(part -> RegistryChange.newBuilder().setRestore(part).build())
+                        .toList();
+        if (!target.supports(FeatureLevel.SCHEMA_CONTEXTS)
+                && changes.stream().anyMatch(RegistryLevels::needsContexts)) {
+            throw new BackupException(
+                    "The schemas of the backup need a higher feature level. Run 'moldau cluster upgrade finalize', or add --skip-schemas to restore only the records.");
+        }
+        return changes.stream().<MetadataCommand>map(MetadataCommand.ChangeRegistry::new).toList();
     }
 
     private static String sourceTopic(ClusterImage backup, Restore restore) {
@@ -111,16 +122,28 @@ final class SchemaRestore {
                 backup.topicName(Uuid.fromString(restore.getTopics(0).getSourceTopicId())));
     }
 
-    private static boolean belongsTo(String subject, String topic, ClusterImage backup) {
+    private static boolean belongsTo(String qualified, String topic, ClusterImage backup) {
+        var subject = Contexts.nameIn(qualified);
         return subject.startsWith(topic + "-")
                 && (SubjectImage.topicOf(subject).equals(topic)
                         || (subject.substring(topic.length() + 1).matches(RECORD_NAME)
                                 && backup.topic(subject) == null));
     }
 
+    private void addWithAlias(SubjectImage subject, String name) {
+        add(subject, name);
+        var aliased = source.subject(source.resolveAlias(subject.name()));
+        if (!aliased.name().equals(subject.name()) && !aliased.isEmpty()) {
+            add(aliased, aliased.name());
+        }
+    }
+
     private void add(SubjectImage subject, String name) {
         if (subject.versions().isEmpty() && target.subject(name).isEmpty()) {
             inPart(subject, name);
+            if (partBytes > PART_BYTES) {
+                endPart();
+            }
         }
         subject.versions().forEach(version -> add(subject, version, name));
     }
@@ -141,11 +164,11 @@ final class SchemaRestore {
         var existing = target.version(targetName);
         if (RegistryDecisions.hasOther(target, schema)
                 || RegistryDecisions.hadOther(target, schema)) {
-            conflicts.add("the id " + schema.id());
+            conflicts.add("the id " + schema.key());
         } else if (existing != null && existing.schemaId() != schema.id()) {
             conflicts.add(targetName.toString());
         } else if (existing == null) {
-            if (addedIds.add(schema.id())) {
+            if (addedIds.add(schema.key())) {
                 partSchemas.add(schema.toProto());
                 partBytes += partSchemas.getLast().getSerializedSize();
             }
@@ -159,6 +182,7 @@ final class SchemaRestore {
 
     private Subject.Builder inPart(SubjectImage subject, String name) {
         partBytes += VERSION_BYTES + name.length();
+        partBytes += partSubjects.containsKey(name) ? 0 : subject.settings().getSerializedSize();
         return partSubjects.computeIfAbsent(
                 name, _ -> Subject.newBuilder().setName(name).setSettings(subject.settings()));
     }
@@ -171,6 +195,13 @@ final class SchemaRestore {
                         .addAllTakenRanges(source.ranges().inUse());
         if (restore.getWholeCluster()) {
             parts.add(part.setDeleted(source.deleted().toProto()).build());
+            for (var context : source.state().getContextsList()) {
+                parts.add(
+                        RestoredSchemas.newBuilder()
+                                .setRestoreId(restore.getId())
+                                .addContexts(context)
+                                .build());
+            }
         } else if (part.getTakenRangesCount() > 0) {
             parts.add(part.build());
         }

@@ -9,6 +9,7 @@ import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.StoredSchema.Reference;
 import io.moldau.metadata.schema.SubjectVersion;
+import io.moldau.proto.registry.Contract;
 import io.moldau.proto.registry.SchemaType;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -66,10 +67,12 @@ record Candidate(StoredSchema schema, ParsedSchema parsed, List<Integer> referen
         }
         return new Candidate(
                 new StoredSchema(
+                        "",
                         0,
                         request.type(),
                         text,
                         references,
+                        Contract.getDefaultInstance(),
                         guid,
                         digest,
                         digest("SHA-256", request.type() + parsed.normalizedText(), byName, true)),

@@ -1,6 +1,7 @@
 package io.moldau.broker.registry.subject;
 
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.metadata.schema.SchemaId;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.SubjectImage;
@@ -39,14 +40,16 @@ public record SchemaReader(SchemaStore store, Access access) {
 
     /// The schema of an ID never changes, so only a miss waits for the quorum.
     public Identified byId(int id) {
-        return identify(registry -> registry.schemas().containsKey(id) ? Set.of(id) : Set.of(), id);
+        var key = new SchemaId("", id);
+        return identify(
+                registry -> registry.schemas().containsKey(key) ? Set.of(key) : Set.of(), id);
     }
 
     public Identified byGuid(UUID guid) {
         return identify(registry -> registry.idsByGuid().get(guid), guid);
     }
 
-    private Identified identify(Function<SchemasImage, Set<Integer>> ids, Object name) {
+    private Identified identify(Function<SchemasImage, Set<SchemaId>> ids, Object name) {
         var local = readable(store.local(), ids);
         if (local.isPresent()) {
             return local.get();
@@ -74,17 +77,17 @@ public record SchemaReader(SchemaStore store, Access access) {
     /// Returns the IDs with this GUID that the user may read.
     public List<Integer> idsOf(UUID guid) {
         var registry = byGuid(guid).registry();
-        return readableIds(registry, registry.idsByGuid().get(guid)).toList();
+        return readableIds(registry, registry.idsByGuid().get(guid)).map(SchemaId::id).toList();
     }
 
-    private Stream<Integer> readableIds(SchemasImage registry, Set<Integer> ids) {
+    private Stream<SchemaId> readableIds(SchemasImage registry, Set<SchemaId> ids) {
         return ids.stream()
-                .sorted()
+                .sorted(SchemaId.ORDER)
                 .filter(id -> access.mayRead(registry.uses().get(id), registry));
     }
 
     private Optional<Identified> readable(
-            SchemasImage registry, Function<SchemasImage, Set<Integer>> ids) {
+            SchemasImage registry, Function<SchemasImage, Set<SchemaId>> ids) {
         return readableIds(registry, ids.apply(registry))
                 .findFirst()
                 .map(id ->
@@ -96,7 +99,9 @@ public record SchemaReader(SchemaStore store, Access access) {
     public List<SubjectVersion> uses(int id, boolean withDeleted) {
         var _ = store.current();
         var registry = byId(id).registry();
-        return access.describable(registry.uses().get(id), SubjectVersion::subject).stream()
+        return access
+                .describable(registry.uses().get(new SchemaId("", id)), SubjectVersion::subject)
+                .stream()
                 .filter(use ->
                         withDeleted || !Objects.requireNonNull(registry.version(use)).deleted())
                 .sorted(SubjectVersion.ORDER)
