@@ -138,6 +138,6 @@ class PayloadCheckPropertyTest {
         var type =
                 written.getFile().getMessageTypes().get(count == 0 ? 0 : ByteUtils.readVarint(in));
         assertThat(count).as("no type has a nested message").isLessThan(2);
-        DynamicMessage.parseFrom(type, Bytes.toArray(in));
+        var _ = DynamicMessage.parseFrom(type, Bytes.toArray(in));
     }
 }

@@ -44,7 +44,7 @@ final class ValidationBudget {
 
     ValidationBudget(int valueChars) {
         stepsMax = STEPS_MAX + (long) STEPS_PER_CHAR * valueChars;
-        annotationsLeft = ANNOTATIONS_MAX + valueChars / 2;
+        annotationsLeft = ANNOTATIONS_MAX + valueChars / 2L;
     }
 
     void addStep() {
