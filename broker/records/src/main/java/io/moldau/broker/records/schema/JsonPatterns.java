@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.re2j.PatternSyntaxException;
 import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.regex.RegularExpressionFactory;
-import io.moldau.broker.text.ClientRegex;
+import io.moldau.broker.text.RegexBudget;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +32,8 @@ final class JsonPatterns implements RegularExpressionFactory {
     /// What a call of [CountedText] costs, compared with a step of RE2J.
     private static final int STEPS_PER_CALL = 16;
 
+    private final RegexBudget compiled = new RegexBudget();
+
     /// Compiles the patterns of a schema early, so that [#memoryBytes] includes them.
     void preload(JsonNode schema) {
         if (schema.path("pattern").isTextual()) {
@@ -43,25 +45,25 @@ final class JsonPatterns implements RegularExpressionFactory {
 
     private void preload(String regex) {
         try {
-            var _ = ClientRegex.compile(regex);
+            var _ = compiled.compile(regex);
         } catch (PatternSyntaxException _) {
             // It fails only the values that need it.
         }
     }
 
     long memoryBytes() {
-        return 0;
+        return compiled.memoryBytes();
     }
 
     @Override
     public RegularExpression getRegularExpression(String regex) {
         try {
-            var linear = ClientRegex.compile(regex);
+            var linear = compiled.compile(regex);
             return text -> {
                 ValidationBudget.CURRENT
                         .get()
-                        .addPatternSteps((long) linear.programSize() * (text.length() + 1));
-                return linear.matcher(text).find();
+                        .addPatternSteps((long) linear.size() * (text.length() + 1));
+                return linear.find(text);
             };
         } catch (PatternSyntaxException _) {
             var pattern = Pattern.compile(withProbes(regex));
