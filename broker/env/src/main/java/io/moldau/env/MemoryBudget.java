@@ -29,7 +29,7 @@ public final class MemoryBudget {
                     case METADATA -> heapBytes / 4;
                     case PRODUCER_STATE -> heapBytes / 8;
                     case GROUP_MEMBERS, CONNECTIONS, RECORD_COPIES -> heapBytes / 16;
-                    case SESSIONS, COMPACTION -> heapBytes / 24;
+                    case SESSIONS, COMPACTION, HTTP, SCHEMA_PARSING -> heapBytes / 24;
                     case CLIENT_METRICS -> heapBytes / 48;
                     case TASK_OFFSETS -> heapBytes / 64;
                     case QUOTA_USAGE -> heapBytes / 128;

@@ -24,6 +24,10 @@ public enum MemoryUse {
     COMPACTION,
     /// Batches that are copied to the heap for dead letters.
     RECORD_COPIES,
+    /// The bodies and responses of the admin endpoint and the schema registry.
+    HTTP,
+    /// The schemas that the registry parses and compares.
+    SCHEMA_PARSING,
 
     /// The metrics that clients push.
     CLIENT_METRICS,

@@ -1,13 +1,13 @@
 package io.moldau.broker.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.http.HttpBody;
 import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.http.HttpLimits;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.http.HttpReply;
 import io.moldau.broker.http.HttpServer;
 import io.moldau.broker.http.HttpService;
@@ -89,8 +89,9 @@ public final class AdminServer implements AutoCloseable {
             AllowedHosts hosts,
             CompletableFuture<Supplier<RouteDispatcher>> routes,
             CompletableFuture<Supplier<HttpApi>> api,
-            Optional<HttpTls> tls) {
-        return open(listen, hosts, routes, api, tls, LIMITS);
+            Optional<HttpTls> tls,
+            Supplier<HttpMemory> memory) {
+        return open(listen, hosts, routes, api, tls, memory, LIMITS);
     }
 
     static AdminServer open(
@@ -99,13 +100,15 @@ public final class AdminServer implements AutoCloseable {
             CompletableFuture<Supplier<RouteDispatcher>> routes,
             CompletableFuture<Supplier<HttpApi>> api,
             Optional<HttpTls> tls,
+            Supplier<HttpMemory> memory,
             HttpLimits limits) {
         var options =
                 new HttpServer.Options(
                         "admin-http",
                         limits,
                         tls.map(AdminServer::withOptionalCertificate),
-                        task -> Thread.ofVirtual().name("admin").start(task));
+                        task -> Thread.ofVirtual().name("admin").start(task),
+                        memory);
         try {
             return new AdminServer(listen, options, hosts, routes, api);
         } catch (IOException e) {
@@ -143,7 +146,7 @@ public final class AdminServer implements AutoCloseable {
             boolean isApi = exchange.target().getPath().startsWith(API_PREFIX);
             try {
                 RequestHead.check(exchange);
-                return reply(isApi ? callApi(exchange) : callRoute(exchange), isApi);
+                return isApi ? callApi(exchange) : reply(callRoute(exchange), false);
             } catch (ApiException rejected) {
                 return rejection(rejected, isApi);
             }
@@ -151,6 +154,10 @@ public final class AdminServer implements AutoCloseable {
 
         @Override
         public HttpReply error(String target, int status, String message) {
+            if (status == 429) {
+                return rejection(
+                        ApiException.tooManyRequests(message, 1), target.startsWith(API_PREFIX));
+            }
             var error =
                     switch (status) {
                         case 408, 503 -> Errors.REQUEST_TIMED_OUT;
@@ -167,17 +174,24 @@ public final class AdminServer implements AutoCloseable {
     }
 
     private static HttpReply reply(AdminResponse response, boolean isApi) {
+        return new HttpReply(
+                response.status(),
+                headers(response.contentType(), response.headers(), isApi),
+                ByteBuffer.wrap(response.body(), 0, response.length()));
+    }
+
+    private static Map<String, String> headers(
+            String contentType, Map<String, String> further, boolean isApi) {
         var headers = new HashMap<>(DEFAULT_HEADERS);
         if (isApi) {
             headers.putAll(API_HEADERS);
         }
-        headers.putAll(response.headers());
-        headers.put("Content-Type", response.contentType());
-        return new HttpReply(
-                response.status(), headers, ByteBuffer.wrap(response.body(), 0, response.length()));
+        headers.putAll(further);
+        headers.put("Content-Type", contentType);
+        return headers;
     }
 
-    private AdminResponse callApi(HttpExchange exchange) throws IOException {
+    private HttpReply callApi(HttpExchange exchange) throws IOException {
         if (!hosts.acceptsRequest(exchange, true)) {
             throw new ApiException(403, ApiError.HOST_REJECTED, AllowedHosts.REJECTION.strip());
         }
@@ -185,8 +199,10 @@ public final class AdminServer implements AutoCloseable {
             throw ApiException.of(Errors.BROKER_NOT_AVAILABLE, STARTING);
         }
         var content = api.join().get().respond(exchange);
-        var body = content.text().getBytes(UTF_8);
-        return new AdminResponse(200, content.contentType(), body, body.length, content.headers());
+        return new HttpReply(
+                200,
+                headers(content.contentType(), content.headers(), true),
+                HttpBody.of(content.content()));
     }
 
     private static AdminResponse apiError(ApiException cause) {

@@ -7,7 +7,9 @@ import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.admin.route.PageFormats;
+import io.moldau.broker.http.ExchangeMemory;
 import io.moldau.broker.http.HttpExchange;
+import io.moldau.broker.http.MemoryShortageException;
 import io.moldau.env.HostPort;
 import io.moldau.proto.admin.PageResponse;
 import java.net.URI;
@@ -53,8 +55,8 @@ public final class RouteDispatcher {
     }
 
     /// Serves a client that a Kafka listener has authenticated.
-    public PageResponse respond(Caller caller, String target) {
-        var response = reportingFailures(() -> dispatch(caller, target));
+    public PageResponse respond(Caller caller, String target, ExchangeMemory memory) {
+        var response = reportingFailures(() -> dispatch(caller, target, memory));
         return PageResponse.newBuilder()
                 .setStatus(response.status())
                 .setBody(ByteString.copyFrom(response.body(), 0, response.length()))
@@ -81,12 +83,13 @@ public final class RouteDispatcher {
         }
         checkMethod(exchange);
         var accept = exchange.headers().get("Accept");
+        var memory = exchange.memory();
         if (!requiresLogin && !security.protectsDiagnostics()) {
-            return handle(route, request(match, uri, accept, NameFilter.SHOW_ALL));
+            return handle(route, request(match, uri, accept, NameFilter.SHOW_ALL), memory);
         }
         boolean isScrape = route.access() == Route.Access.METRICS;
         if (!requiresLogin && !isScrape) {
-            return handle(route, request(match, uri, accept, optionalLogin(exchange)));
+            return handle(route, request(match, uri, accept, optionalLogin(exchange)), memory);
         }
         var peer = HttpPeer.of(exchange);
         Optional<Caller> caller;
@@ -100,13 +103,13 @@ public final class RouteDispatcher {
                     .withHeader(PageFormats.NODE_HEADER, Integer.toString(nodeId));
         }
         if (requiresLogin) {
-            return handleAs(caller.orElseThrow(), match, uri, accept);
+            return handleAs(caller.orElseThrow(), match, uri, accept, memory);
         }
         var names = caller.<NameFilter>map(security::callOf).orElse(NameFilter.HIDE_ALL);
-        return handle(route, request(match, uri, accept, names));
+        return handle(route, request(match, uri, accept, names), memory);
     }
 
-    private AdminResponse dispatch(Caller caller, String target) {
+    private AdminResponse dispatch(Caller caller, String target, ExchangeMemory memory) {
         URI uri;
         try {
             uri = new URI(target);
@@ -123,7 +126,7 @@ public final class RouteDispatcher {
                     "This node has no authorizer, so it serves no pages to anonymous clients on other machines. Use a listener with authentication.");
         }
         return found.filter(match -> match.route().isServedByListeners(security))
-                .map(match -> handleAs(caller, match, uri, null))
+                .map(match -> handleAs(caller, match, uri, null, memory))
                 .orElseGet(() ->
                         AdminResponse.line(
                                 404,
@@ -149,11 +152,16 @@ public final class RouteDispatcher {
     }
 
     private AdminResponse handleAs(
-            Caller caller, RouteTable.Match match, URI uri, @Nullable String accept) {
+            Caller caller,
+            RouteTable.Match match,
+            URI uri,
+            @Nullable String accept,
+            ExchangeMemory memory) {
+        memory.setClient(caller.clientName());
         var call = security.callOf(caller);
         var request = request(match, uri, accept, call);
         call.authorize(match.route().permission().get(), request::parameter);
-        return handle(match.route(), request);
+        return handle(match.route(), request, memory);
     }
 
     private static AdminRequest request(
@@ -162,7 +170,15 @@ public final class RouteDispatcher {
                 match.parameters(), uri.getRawQuery(), accept, match.isAlias(), names);
     }
 
-    private AdminResponse handle(Route route, AdminRequest request) {
+    private AdminResponse handle(Route route, AdminRequest request, ExchangeMemory memory) {
+        return memory.repeatable(() -> {
+            var response = compute(route, request);
+            memory.addResponse(response.body().length);
+            return response;
+        });
+    }
+
+    private AdminResponse compute(Route route, AdminRequest request) {
         if (!route.isExpensive()) {
             return route.handle(request);
         }
@@ -180,6 +196,9 @@ public final class RouteDispatcher {
             return response.get();
         } catch (ApiException e) {
             return AdminResponse.rejection(e, "");
+        } catch (MemoryShortageException e) {
+            return AdminResponse.rejection(
+                    ApiException.tooManyRequests(String.valueOf(e.getMessage()), 1), "");
         } catch (RuntimeException | Error e) {
             LOGGER.atError().setCause(e).log("admin request failed");
             return AdminResponse.line(

@@ -3,6 +3,7 @@ package io.moldau.broker.http;
 import static java.util.Objects.requireNonNull;
 
 import io.moldau.broker.http.RequestFraming.Rejection;
+import io.moldau.env.FairMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -32,13 +33,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.NullMarked;
@@ -50,13 +54,19 @@ import org.slf4j.LoggerFactory;
 ///
 /// The socket is read only in the states that need input. So a client that disconnects keeps
 /// counting against the limit of connections while its request is handled, and cannot start any
-/// number of handlers. Runs on the event loop, except for [#handle] and [#awaitBody].
+/// number of handlers. Runs on the event loop, except for [#handle] and the methods that it calls.
 @NullMarked
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);
 
     /// The decoder limits the bytes of headers and trailers, but not their number.
     private static final int UNDECODED_LINES_MAX = 2 * HttpLimits.HEADERS_MAX;
+
+    /// The start of a body, which is read before memory is reserved. Most bodies end there.
+    private static final int FIRST_BODY_BYTES = HttpMemory.UNCOUNTED_BYTES;
+
+    /// For a body or a response whose memory another client waits for.
+    private static final long CONTENDED_TRANSFER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private enum State {
         IDLE,
@@ -76,20 +86,25 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /// A request and the progress of its body.
     private static final class Request {
         final HttpRequest head;
-        final CompletableFuture<byte[]> body = new CompletableFuture<>();
-        final ByteArrayOutputStream received = new ByteArrayOutputStream();
+        final ExchangeMemory memory;
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
+
+        /// The transfer that the handler waits for.
+        CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
+
         int wantedBytes;
         int pieceBytes;
         boolean isComplete;
 
-        Request(HttpRequest head) {
-            this.head = head;
-        }
+        /// Confined to the handler's thread, as are the next two.
+        long transferStartNanos;
 
-        void abandonBody() {
-            if (!body.isDone()) {
-                body.completeExceptionally(new IOException("the request has ended"));
-            }
+        boolean hasResponse;
+        boolean isAbandoned;
+
+        Request(HttpRequest head, ExchangeMemory memory) {
+            this.head = head;
+            this.memory = memory;
         }
     }
 
@@ -98,6 +113,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpLimits limits;
     private final Executor handlers;
     private final Predicate<SSLSession> isTrusted;
+    private final HttpMemory memory;
+    private final String client;
+    private final FairMemory.Reservation headMemory;
     private final HttpInput input = new HttpInput(this::advance);
     private final Queue<HttpObject> decoded = new ArrayDeque<>();
     private State state = State.IDLE;
@@ -105,6 +123,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private @Nullable Future<?> timer;
     private long messageDeadlineNanos;
     private int undecodedLines;
+    private int undecodedBytes;
+    private int undecodedBytesMax = HttpMemory.UNCOUNTED_BYTES;
     private long discardedBytes;
     private boolean isAdvancing;
     private boolean hasReceivedBytes;
@@ -112,13 +132,15 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     HttpConnection(
             SocketChannel channel,
             HttpService service,
-            HttpLimits limits,
-            Executor handlers,
+            HttpServer.Options options,
             Predicate<SSLSession> isTrusted) {
         this.channel = channel;
         this.service = service;
-        this.limits = limits;
-        this.handlers = handlers;
+        this.limits = options.limits();
+        this.handlers = options.handlers();
+        this.memory = options.memory().get();
+        this.client = channel.remoteAddress().getAddress().getHostAddress();
+        this.headMemory = memory.heads().reservationOf(client);
         this.isTrusted = isTrusted;
     }
 
@@ -191,15 +213,23 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             undecodedLines += value == '\n' ? 1 : 0;
             return true;
         });
+        undecodedBytes += slice.readableBytes();
         channel.pipeline().context(input).fireChannelRead(slice);
         if (undecodedLines > UNDECODED_LINES_MAX) {
             reject(RequestFraming.TOO_MANY_HEADERS);
+        } else if (undecodedBytes > undecodedBytesMax) {
+            // The decoder keeps its largest buffer, and the request has a copy.
+            undecodedBytesMax = undecodedBytes;
+            if (!headMemory.tryResize(2L * undecodedBytes)) {
+                reject(new Rejection(429, MemoryShortageException.MESSAGE));
+            }
         }
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         undecodedLines = 0;
+        undecodedBytes = 0;
         decoded.add((HttpObject) message);
     }
 
@@ -216,7 +246,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void onHead(HttpRequest head) {
-        var current = new Request(head);
+        var current = new Request(head, memory.forRequest(client));
         request = current;
         discardedBytes = 0;
         var rejection = RequestFraming.check(head);
@@ -239,6 +269,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         head.headers(),
                         bytesMax -> awaitBody(current, bytesMax),
                         new DefaultHttpHeaders(),
+                        current.memory,
                         channel.remoteAddress(),
                         channel.localAddress(),
                         tls == null ? null : tls.engine().getSession());
@@ -254,30 +285,140 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 whileHandling(current, this::close); // The next handshake tells the client why.
                 return;
             }
-            var reply = service.respond(exchange);
-            var head = ResponseHead.of(reply, exchange.responseHeaders());
-            whileHandling(current, () -> respond(current, head, reply.body()));
+            var reply = replyTo(current, exchange);
+            current.memory.onHandled();
+            transfer(current, ResponseHead.of(reply, exchange.responseHeaders()), reply.body());
         } catch (IOException | RuntimeException | Error failure) {
-            if (!(failure instanceof IOException && current.body.isCompletedExceptionally())) {
+            if (!current.isAbandoned) {
                 LOGGER.atError().setCause(failure).log("HTTP request failed");
                 var rejection = new Rejection(500, "The request failed. See the node's log.");
                 whileHandling(current, () -> reject(rejection));
             }
+            if (current.hasResponse) {
+                var _ = channel.close();
+            }
+        } finally {
+            current.memory.close();
+        }
+    }
+
+    private HttpReply replyTo(Request current, HttpExchange exchange) throws IOException {
+        try {
+            return service.respond(exchange);
+        } catch (MemoryShortageException _) {
+            exchange.responseHeaders().set("Retry-After", "1");
+            return service.error(current.head.uri(), 429, MemoryShortageException.MESSAGE);
         }
     }
 
     private byte[] awaitBody(Request current, int bytesMax) throws IOException {
-        whileHandling(
+        receive(current, Math.min(bytesMax, FIRST_BODY_BYTES));
+        long length =
+                current.isComplete
+                        ? current.received.size()
+                        : HttpUtil.getContentLength(current.head, (long) bytesMax);
+        current.memory.awaitBody(Math.min(length, bytesMax));
+        receive(current, bytesMax);
+        var body = current.received.toByteArray();
+        current.received = new ByteArrayOutputStream(0);
+        return body.length > bytesMax ? Arrays.copyOf(body, bytesMax) : body;
+    }
+
+    private void receive(Request current, int bytes) throws IOException {
+        if (current.isComplete || current.received.size() >= bytes) {
+            return;
+        }
+        current.transferStartNanos = System.nanoTime();
+        awaitStep(
                 current,
+                State.HANDLING,
                 () -> {
-                    current.wantedBytes = bytesMax;
+                    current.wantedBytes = bytes;
                     toNextPiece(State.READING_BODY);
                     advance();
                 });
+    }
+
+    /// Waits for the client if the response is counted, or is encoded while it is sent.
+    private void transfer(Request current, HttpResponse head, HttpBody body) throws IOException {
+        var bytes = bytesOf(body);
+        if (bytes != null && !current.memory.isCounted()) {
+            whileHandling(current, () -> respond(current, head, bytes));
+            return;
+        }
+        current.transferStartNanos = System.nanoTime();
+        if (bytes != null) {
+            awaitStep(current, State.HANDLING, () -> respond(current, head, bytes));
+            return;
+        }
+        if (current.head.method().equals(HttpMethod.HEAD)) {
+            whileHandling(current, () -> respond(current, head, ByteBuffer.allocate(0)));
+            return;
+        }
+        var out = new PieceOutput((piece, isLast) -> awaitPiece(current, head, piece, isLast));
+        body.writeTo(out);
+        out.end();
+    }
+
+    private static @Nullable ByteBuffer bytesOf(HttpBody body) {
+        return body instanceof HttpBody.Bytes(var bytes) ? bytes : null;
+    }
+
+    private void awaitPiece(Request current, HttpResponse head, ByteBuffer piece, boolean isLast)
+            throws IOException {
+        boolean isFirst = !current.hasResponse;
+        awaitStep(
+                current,
+                isFirst ? State.HANDLING : State.RESPONDING,
+                () -> {
+                    if (isFirst) {
+                        sendHead(withConnectionHeaders(current, head));
+                    }
+                    sendPiece(
+                            piece,
+                            isLast,
+                            isLast ? () -> onSent(current) : () -> current.step.complete(null));
+                });
+        current.hasResponse = true;
+    }
+
+    /// Runs `start` on the event loop, and waits until that completes [Request#step].
+    ///
+    /// @throws IOException if the request has timed out or has no connection
+    private void awaitStep(Request current, State expected, Runnable start) throws IOException {
+        var step = new CompletableFuture<Void>();
         try {
-            return current.body.join();
-        } catch (CompletionException e) {
-            throw new IOException("the body did not arrive", e.getCause());
+            channel.eventLoop()
+                    .execute(() -> {
+                        if (current.equals(request) && state == expected) {
+                            current.step = step;
+                            start.run();
+                        } else {
+                            step.cancel(false);
+                        }
+                    });
+            do {
+                if (System.nanoTime() - current.transferStartNanos > CONTENDED_TRANSFER_NANOS_MAX
+                        && current.memory.delaysOthers()) {
+                    var _ = channel.close();
+                }
+            } while (!completesWithinASecond(step));
+        } catch (RejectedExecutionException | CancellationException | ExecutionException e) {
+            current.isAbandoned = true;
+            throw new IOException("the request has ended", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
+    }
+
+    private static boolean completesWithinASecond(Future<?> step)
+            throws InterruptedException, ExecutionException {
+        try {
+            var _ = step.get(1, TimeUnit.SECONDS);
+            return true;
+        } catch (TimeoutException _) {
+            return false;
         }
     }
 
@@ -291,7 +432,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         }
                     });
         } catch (RejectedExecutionException _) {
-            current.abandonBody(); // The server is closed.
+            // The server is closed.
         }
     }
 
@@ -308,12 +449,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             toNextPiece(state);
         }
         if (state == State.READING_BODY) {
-            int length =
-                    Math.min(bytes.readableBytes(), current.wantedBytes - current.received.size());
-            current.received.writeBytes(ByteBufUtil.getBytes(bytes, bytes.readerIndex(), length));
-            if (current.isComplete || current.received.size() == current.wantedBytes) {
+            current.received.writeBytes(ByteBufUtil.getBytes(bytes));
+            if (current.isComplete || current.received.size() >= current.wantedBytes) {
                 enter(State.HANDLING, limits.handler());
-                current.body.complete(current.received.toByteArray());
+                current.step.complete(null);
             }
             return;
         }
@@ -326,6 +465,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void respond(Request current, HttpResponse head, ByteBuffer body) {
+        send(withConnectionHeaders(current, head), body, () -> onSent(current));
+    }
+
+    private HttpResponse withConnectionHeaders(Request current, HttpResponse head) {
         if (!HttpUtil.isKeepAlive(current.head)) {
             head.headers().set("Connection", "close");
         } else if (!current.head.protocolVersion().isKeepAliveDefault()) {
@@ -333,16 +476,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     .set("Connection", "keep-alive")
                     .set("Keep-alive", "timeout=" + limits.idle().toSeconds());
         }
-        send(
-                head,
-                body,
-                () -> {
-                    if (current.isComplete) {
-                        endRequest(current);
-                    } else {
-                        toNextPiece(State.DISCARDING_BODY);
-                    }
-                });
+        return head;
+    }
+
+    private void onSent(Request current) {
+        current.step.complete(null);
+        if (current.isComplete) {
+            endRequest(current);
+        } else {
+            toNextPiece(State.DISCARDING_BODY);
+        }
     }
 
     /// Sends the last response of the connection, unless the request already has its response.
@@ -356,19 +499,23 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var reply = service.error(target, rejection.status(), rejection.message());
         var head = ResponseHead.of(reply, EmptyHttpHeaders.INSTANCE);
         head.headers().set("Connection", "close");
-        send(head, reply.body(), this::toClosing);
+        send(head, requireNonNull(bytesOf(reply.body())), this::toClosing);
     }
 
     private void send(HttpResponse head, ByteBuffer body, Runnable onSent) {
         boolean isHead = request != null && request.head.method().equals(HttpMethod.HEAD);
+        sendHead(head);
+        sendPiece(isHead ? ByteBuffer.allocate(0) : body.slice(), true, onSent);
+    }
+
+    private void sendHead(HttpResponse head) {
         messageDeadlineNanos = System.nanoTime() + limits.message().toNanos();
         var _ = channel.write(head);
-        sendPiece(isHead ? ByteBuffer.allocate(0) : body.slice(), onSent);
     }
 
     /// Writes a piece only when the socket has taken the previous one, so that the copies for TLS
     /// and for the system call stay small.
-    private void sendPiece(ByteBuffer rest, Runnable onSent) {
+    private void sendPiece(ByteBuffer rest, boolean endsBody, Runnable onSent) {
         if (state == State.CLOSED) {
             return;
         }
@@ -382,8 +529,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                             onSent.run();
                             advance();
                         }
-                        : () -> sendPiece(rest, onSent);
-        var content = isLast ? new DefaultLastHttpContent(piece) : new DefaultHttpContent(piece);
+                        : () -> sendPiece(rest, endsBody, onSent);
+        var content =
+                isLast && endsBody
+                        ? new DefaultLastHttpContent(piece)
+                        : new DefaultHttpContent(piece);
         var _ =
                 channel.writeAndFlush(content)
                         .addListener(written -> {
@@ -410,7 +560,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         enter(State.CLOSING, limits.idle());
-        abandonBody();
+        abandonStep();
         var tls = channel.pipeline().get(SslHandler.class);
         var notified = tls == null ? channel.newSucceededFuture() : tls.closeOutbound();
         var _ =
@@ -496,7 +646,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     public void handlerRemoved(ChannelHandlerContext context) {
         cancelTimer();
         releaseDecoded();
-        abandonBody();
+        abandonStep();
+        headMemory.close();
     }
 
     private void releaseDecoded() {
@@ -504,9 +655,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         decoded.clear();
     }
 
-    private void abandonBody() {
+    private void abandonStep() {
         if (request != null) {
-            request.abandonBody();
+            request.step.cancel(false);
         }
     }
 }

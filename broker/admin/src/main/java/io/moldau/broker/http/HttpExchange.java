@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param version such as `HTTP/1.1`
 /// @param target has an absolute path
 /// @param responseHeaders receives headers in addition to those of the [HttpReply]
+/// @param memory has counted the body; the service counts a large response
 /// @param local the address that the client connected to
 /// @param tls null on a connection without TLS
 @NullMarked
@@ -23,16 +24,18 @@ public record HttpExchange(
         HttpHeaders headers,
         Body body,
         HttpHeaders responseHeaders,
+        ExchangeMemory memory,
         InetSocketAddress client,
         InetSocketAddress local,
         @Nullable SSLSession tls) {
 
-    /// The body stays in the socket until the handler reads it.
+    /// A large body stays in the socket until the handler reads it.
     @FunctionalInterface
     public interface Body {
         /// Waits for the body, and returns up to `bytesMax` of it. May be called once.
         ///
         /// @throws IOException if it is malformed, incomplete or too slow
+        /// @throws MemoryShortageException if other requests hold the memory for too long
         byte[] read(int bytesMax) throws IOException;
     }
 }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,13 @@ public final class HttpServer implements AutoCloseable {
 
     /// @param name of the event loop's thread
     /// @param handlers runs each request and each step of a TLS handshake at once
+    /// @param memory is first called for a connection
     public record Options(
-            String name, HttpLimits limits, Optional<HttpTls> tls, Executor handlers) {}
+            String name,
+            HttpLimits limits,
+            Optional<HttpTls> tls,
+            Executor handlers,
+            Supplier<HttpMemory> memory) {}
 
     private record Started(
             EventLoopGroup loop, Channel listener, UnpooledByteBufAllocator allocator) {}
@@ -132,9 +138,7 @@ public final class HttpServer implements AutoCloseable {
         connections.add(channel);
         var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
         var isTrusted = options.tls().map(HttpTls::newTrustCheck).orElse(_ -> true);
-        var connection =
-                new HttpConnection(
-                        channel, service, options.limits(), options.handlers(), isTrusted);
+        var connection = new HttpConnection(channel, service, options, isTrusted);
         connection.open(options.tls().isPresent());
         if (options.tls().isEmpty()) {
             channel.eventLoop().execute(connection::advance);

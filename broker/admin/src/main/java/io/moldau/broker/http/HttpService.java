@@ -11,7 +11,7 @@ public interface HttpService {
     /// @throws IOException if the body does not arrive; the server has then responded
     HttpReply respond(HttpExchange exchange) throws IOException;
 
-    /// Renders an error that the server has detected. Must not block.
+    /// Renders an error that the server has detected. Must not block, and must return bytes.
     ///
     /// @param target as in the request line, or empty if that has not been parsed
     HttpReply error(String target, int status, String message);

@@ -24,7 +24,7 @@ final class ResponseHead {
         headers.set("Date", DateFormatter.format(Date.from(Instant.now())));
         additional.forEach(header -> headers.add(spelling(header.getKey()), header.getValue()));
         reply.headers().forEach((name, value) -> headers.set(spelling(name), value));
-        headers.setInt(spelling("Content-Length"), reply.body().remaining());
+        headers.set(spelling("Content-Length"), reply.body().length());
         return head;
     }
 

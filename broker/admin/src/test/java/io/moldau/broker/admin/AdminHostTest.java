@@ -3,6 +3,7 @@ package io.moldau.broker.admin;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.broker.http.HttpMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,7 +25,8 @@ class AdminHostTest {
                     hosts,
                     new CompletableFuture<>(),
                     new CompletableFuture<>(),
-                    Optional.empty());
+                    Optional.empty(),
+                    HttpMemory::unlimited);
 
     @AfterEach
     void close() {

@@ -14,6 +14,7 @@ import io.moldau.broker.admin.route.PageFormats;
 import io.moldau.broker.disk.DiskSpaceLevel;
 import io.moldau.broker.disk.SyncTimes;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.lag.GroupLags;
 import io.moldau.broker.lag.value.GroupLag;
 import io.moldau.broker.metrics.ClientTelemetryMetrics;
@@ -91,7 +92,8 @@ class AdminServerTest {
                     new AllowedHosts(List.of("kafka_1"), List.of()),
                     CompletableFuture.completedFuture(() -> routes),
                     new CompletableFuture<>(),
-                    Optional.empty());
+                    Optional.empty(),
+                    HttpMemory::unlimited);
     private final HttpClient client = HttpClient.newHttpClient();
     private final List<Socket> sockets = new ArrayList<>();
 

@@ -8,6 +8,7 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.Download;
 import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.http.HttpLimits;
+import io.moldau.broker.http.HttpMemory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,6 +68,7 @@ class HttpProtocolTest {
                                 CompletableFuture.completedFuture(() -> routes),
                                 CompletableFuture.completedFuture(() -> api),
                                 Optional.empty(),
+                                HttpMemory::unlimited,
                                 limits);
                 var socket =
                         new Socket(server.address().getAddress(), server.address().getPort())) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.Permission;
+import io.moldau.broker.http.HttpMemory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -24,7 +25,7 @@ class RouteDispatcherTest {
 
         var response =
                 new RouteDispatcher(1, List.of(), new NoLogin(true, true))
-                        .respond(caller, "/metrics");
+                        .respond(caller, "/metrics", HttpMemory.unlimited().forRequest(user));
 
         assertThat(response.getStatus()).isEqualTo(status);
     }

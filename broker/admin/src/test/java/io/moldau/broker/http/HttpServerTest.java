@@ -129,7 +129,7 @@ class HttpServerTest {
         var limits = new HttpLimits(connectionsMax, 8 << 10, idle, head, piece, message, LONG);
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                new HttpServer.Options("test-http", limits, tls, threads),
+                new HttpServer.Options("test-http", limits, tls, threads, HttpMemory::unlimited),
                 new Service());
     }
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,42 @@ public final class Json {
             throw new UncheckedIOException("cannot serialize a value as JSON", e);
         }
         return escapeUnprintable(text.toString());
+    }
+
+    /// Like [#of], without the whole text in memory. The value must not change.
+    public static TextContent content(@Nullable Object value) {
+        return out -> {
+            try (var generator = FACTORY.createGenerator(new EscapingWriter(out))) {
+                write(generator, value);
+            }
+        };
+    }
+
+    /// Applies [#escapeUnprintable] to each piece, which may end inside a surrogate pair.
+    private static final class EscapingWriter extends Writer {
+        private final Writer out;
+        private String held = "";
+
+        EscapingWriter(Writer out) {
+            this.out = out;
+        }
+
+        @Override
+        public void write(char[] chars, int offset, int length) throws IOException {
+            if (length == 0) {
+                return;
+            }
+            int end = Character.isHighSurrogate(chars[offset + length - 1]) ? length - 1 : length;
+            out.write(escapeUnprintable(held.concat(new String(chars, offset, end))));
+            held = new String(chars, offset + end, length - end);
+        }
+
+        @Override
+        public void flush() {}
+
+        /// Nothing is held, because JSON does not end inside a string.
+        @Override
+        public void close() {}
     }
 
     private static void write(JsonGenerator out, @Nullable Object value) throws IOException {

@@ -14,8 +14,13 @@ import io.moldau.broker.config.AdminSecurity;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
+import io.moldau.broker.http.ExchangeMemory;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.security.DynamicListenerSecurity;
 import io.moldau.env.HostPort;
+import io.moldau.env.MemoryAccount;
+import io.moldau.env.MemoryBudget;
+import io.moldau.env.MemoryUse;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.io.UncheckedIOException;
@@ -26,6 +31,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,8 +40,9 @@ import org.slf4j.LoggerFactory;
 
 /// The optional admin endpoint of this node. It opens before the node waits for other nodes, so
 /// that a liveness probe does not restart a node that is only waiting.
-final class AdminEndpoint implements AutoCloseable {
+final class AdminEndpoint implements AutoCloseable, Supplier<HttpMemory> {
     private static final Logger LOGGER = LoggerFactory.getLogger(AdminEndpoint.class);
+    private static final int SMALL_RESPONSE_BYTES_MAX = 64 << 10;
 
     private final BrokerConfig config;
     private final CompletableFuture<Supplier<RouteDispatcher>> routes = new CompletableFuture<>();
@@ -42,12 +50,17 @@ final class AdminEndpoint implements AutoCloseable {
     private final CompletableFuture<AdminApi> adminApi = new CompletableFuture<>();
     private final CompletableFuture<Void> bindAttempted = new CompletableFuture<>();
     private final Optional<DynamicListenerSecurity> tlsListener;
+    private final MemoryAccount httpAccount;
+    private final MemoryAccount responses;
+    private final AtomicReference<HttpMemory> httpMemory = new AtomicReference<>();
     private AdminServer server;
     private boolean closed;
     private boolean isBindStarted;
     private volatile String quorumProblem = "";
 
-    private AdminEndpoint(BrokerConfig config, ClientSecurity security) {
+    private AdminEndpoint(BrokerConfig config, ClientSecurity security, MemoryBudget memory) {
+        this.httpAccount = memory.account(MemoryUse.HTTP);
+        this.responses = memory.account(MemoryUse.RESPONSES);
         this.config = config;
         this.tlsListener = AdminSecurity.of(config).tlsListener().map(security::of);
     }
@@ -56,8 +69,8 @@ final class AdminEndpoint implements AutoCloseable {
     /// startup nor prevent a second node on the same machine from starting.
     ///
     /// @throws StartupException if `admin.listen` is set and cannot be bound
-    static AdminEndpoint open(BrokerConfig config, ClientSecurity security) {
-        var adminEndpoint = new AdminEndpoint(config, security);
+    static AdminEndpoint open(BrokerConfig config, ClientSecurity security, MemoryBudget memory) {
+        var adminEndpoint = new AdminEndpoint(config, security, memory);
         var cluster = config.cluster();
         if (cluster.admin().isPresent()
                 && config.getBoolean(NetworkSettings.ADMIN_REMOTE_INSECURE)) {
@@ -88,6 +101,15 @@ final class AdminEndpoint implements AutoCloseable {
         return this;
     }
 
+    /// Returns the memory of the node's HTTP requests, which an idle node does not create.
+    @Override
+    public HttpMemory get() {
+        if (httpMemory.get() == null) {
+            httpMemory.compareAndSet(null, HttpMemory.of(httpAccount));
+        }
+        return httpMemory.get();
+    }
+
     List<String> paths() {
         return routes.join().get().paths();
     }
@@ -98,7 +120,12 @@ final class AdminEndpoint implements AutoCloseable {
         Executor thread = task -> Thread.ofVirtual().name("admin").start(task);
         if (!request.getMethod().isEmpty()) {
             return adminApi.thenApplyAsync(
-                    source -> source.listenerApi().respond(caller, request), thread);
+                    source ->
+                            counted(
+                                    caller,
+                                    memory ->
+                                            source.listenerApi().respond(caller, request, memory)),
+                    thread);
         }
         var target = request.getTarget();
         if (config.cluster().admin().isEmpty()
@@ -108,7 +135,25 @@ final class AdminEndpoint implements AutoCloseable {
                     "The node has no diagnostic pages: its admin.listen is none.");
         }
         return routes.thenApplyAsync(
-                dispatcher -> dispatcher.get().respond(caller, target), thread);
+                dispatcher ->
+                        counted(caller, memory -> dispatcher.get().respond(caller, target, memory)),
+                thread);
+    }
+
+    private PageResponse counted(Caller caller, Function<ExchangeMemory, PageResponse> respond) {
+        var memory = get().forRequest(caller.clientName());
+        try {
+            var response = respond.apply(memory);
+            // The listener counts the response from here on, but cannot refuse it.
+            return response.getBody().size() > SMALL_RESPONSE_BYTES_MAX
+                            && responses.usedBytes() > responses.limitBytes()
+                    ? PageRequestHandler.unavailable(
+                                    "The node's memory for responses is in use. Try again; a change may have taken effect.")
+                            .join()
+                    : response;
+        } finally {
+            memory.close();
+        }
     }
 
     /// Returns the URL under which a client on this machine reaches the endpoint.
@@ -197,7 +242,8 @@ final class AdminEndpoint implements AutoCloseable {
                         allowedHosts(config, hostPort),
                         routes,
                         api,
-                        tlsListener.map(ListenerHttpTls::new));
+                        tlsListener.map(ListenerHttpTls::new),
+                        this);
     }
 
     static AllowedHosts allowedHosts(BrokerConfig config, HostPort hostPort) {

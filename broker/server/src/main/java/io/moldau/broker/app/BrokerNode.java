@@ -178,7 +178,7 @@ public final class BrokerNode implements AutoCloseable {
             intent.write();
         }
         audit = components.add(new AuditSubsystem(config));
-        admin = components.add(AdminEndpoint.open(config, authentication));
+        admin = components.add(AdminEndpoint.open(config, authentication, memory));
 
         var node =
                 joinCluster(
@@ -271,7 +271,7 @@ public final class BrokerNode implements AutoCloseable {
                         backups,
                         registry.isPresent() ? registry.get().api() : null);
         membership.link().ifPresent(adminApi::connect);
-        registryUrl = registry.map(port -> port.open(security, adminApi));
+        registryUrl = registry.map(port -> port.open(security, adminApi, admin));
         monitoring.start(node, admin, adminApi);
     }
 

@@ -7,13 +7,16 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.RegistryEndpoint;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.registry.api.RegistryApi;
 import io.moldau.broker.registry.api.RegistryServer;
 import io.moldau.env.HostPort;
+import io.moldau.env.MemoryUse;
 import io.moldau.metadata.MinimumLevel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,7 +32,11 @@ final class SchemaRegistryPort {
     SchemaRegistryPort(NodeContext node, RegistryEndpoint endpoint) {
         this.node = node;
         this.endpoint = endpoint;
-        this.api = new RegistryApi(node.limitedStore(), node.clock());
+        this.api =
+                new RegistryApi(
+                        node.limitedStore(),
+                        node.memory().account(MemoryUse.SCHEMA_PARSING),
+                        node.clock());
     }
 
     LocalRegistry api() {
@@ -39,7 +46,7 @@ final class SchemaRegistryPort {
     /// Binds the port, and returns the URL under which a client on this machine reaches it.
     ///
     /// @throws StartupException if the port cannot be bound, or must not be
-    String open(SecuritySubsystem security, AdminApi admin) {
+    String open(SecuritySubsystem security, AdminApi admin, Supplier<HttpMemory> memory) {
         var listen = endpoint.listen();
         var address =
                 listen.host().isEmpty()
@@ -85,7 +92,11 @@ final class SchemaRegistryPort {
         try {
             var server =
                     node.components()
-                            .add(service.open(address, tlsListener.map(ListenerHttpTls::new)));
+                            .add(
+                                    service.open(
+                                            address,
+                                            tlsListener.map(ListenerHttpTls::new),
+                                            memory));
             var host =
                     server.address().getAddress().isAnyLocalAddress() ? "localhost" : listen.host();
             return (tlsListener.isPresent() ? "https://" : "http://")

@@ -10,6 +10,7 @@ import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import io.moldau.broker.admin.resource.ListenerApi;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.net.InetAddress;
@@ -76,7 +77,12 @@ class LocalOnlyClientTest {
                 new ListenerPages(admin, properties) {
                     @Override
                     Optional<PageResponse> callApi(Node node, PageRequest request) {
-                        return Optional.of(listenerApiOf(node).respond(caller, request));
+                        return Optional.of(
+                                listenerApiOf(node)
+                                        .respond(
+                                                caller,
+                                                request,
+                                                HttpMemory.unlimited().forRequest("")));
                     }
                 };
         var locator =

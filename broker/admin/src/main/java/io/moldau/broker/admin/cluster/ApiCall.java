@@ -7,6 +7,7 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.NameFilter;
 import io.moldau.broker.admin.route.Permission;
 import io.moldau.broker.api.authz.ClientPermissions;
+import io.moldau.broker.http.ExchangeMemory;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.Outcome;
@@ -35,6 +36,7 @@ public final class ApiCall implements NameFilter {
     private final Caller caller;
     private final NodeClient cluster;
     private final ClusterImage image;
+    private final @Nullable ExchangeMemory memory;
 
     /// Shared by all lists of the request, so that it waits for a failing plug-in only once.
     private @Nullable ClientPermissions listPermissions;
@@ -48,6 +50,15 @@ public final class ApiCall implements NameFilter {
     }
 
     public ApiCall(Caller caller, NodeClient cluster, ClusterImage image) {
+        this(caller, cluster, image, null);
+    }
+
+    public ApiCall(
+            Caller caller,
+            NodeClient cluster,
+            ClusterImage image,
+            @Nullable ExchangeMemory memory) {
+        this.memory = memory;
         this.caller = caller;
         this.cluster = cluster;
         this.image = image;
@@ -55,6 +66,11 @@ public final class ApiCall implements NameFilter {
 
     public Caller caller() {
         return caller;
+    }
+
+    /// Returns null if the call only checks permissions.
+    public @Nullable ExchangeMemory memory() {
+        return memory;
     }
 
     public NodeClient cluster() {

@@ -49,6 +49,11 @@ public record Caller(
         return principalName().equals(KafkaPrincipal.ANONYMOUS.toString());
     }
 
+    /// Returns the name under which a client gets its share of the node's memory.
+    public String clientName() {
+        return principalName() + "@" + address.getAddress().getHostAddress();
+    }
+
     /// Returns the principal as it is written in ACLs.
     public String principalName() {
         return principal.getPrincipalType() + ":" + principal.getName();

@@ -14,8 +14,8 @@ record LocalTransport(LocalRegistry registry) implements RegistryTransport {
     public Response send(String method, String path, @Nullable String body, long deadlineNanos) {
         try {
             return Response.of(
-                    registry.forward(
-                            null, method, "/" + path, Objects.requireNonNullElse(body, "")));
+                    registry.forward(null, method, "/" + path, Objects.requireNonNullElse(body, ""))
+                            .text());
         } catch (ApiException rejection) {
             return Response.ofError(rejection.status(), rejection.error());
         }

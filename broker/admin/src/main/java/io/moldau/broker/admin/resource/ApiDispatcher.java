@@ -2,6 +2,7 @@ package io.moldau.broker.admin.resource;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.acl.AuthorizationRequest;
 import io.moldau.broker.acl.AuthorizationResult;
 import io.moldau.broker.admin.HttpApi;
@@ -33,6 +34,7 @@ import io.moldau.broker.admin.route.Download;
 import io.moldau.broker.admin.route.OpenApi;
 import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.http.ExchangeMemory;
 import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.value.CodecException;
@@ -139,7 +141,12 @@ public final class ApiDispatcher implements HttpApi {
     ///
     /// @throws ApiException for a status other than 200
     public Download respond(
-            Caller caller, String method, URI target, byte[] body, boolean isForThisNodeOnly) {
+            Caller caller,
+            String method,
+            URI target,
+            ByteString body,
+            boolean isForThisNodeOnly,
+            ExchangeMemory memory) {
         requireServing();
         var byMethod = find(target);
         byMethod.remove("HEAD");
@@ -158,7 +165,11 @@ public final class ApiDispatcher implements HttpApi {
                     "A Kafka connection has no session: its listener has authenticated it.");
         }
         var nodes = isForThisNodeOnly ? cluster.thisNodeOnly() : cluster;
-        return handleAs(caller, nodes, route, target, bind(match, target, body, BODY_BYTES_MAX));
+        memory.setClient(caller.clientName());
+        memory.awaitBody(Math.min(body.size(), BODY_BYTES_MAX));
+        var request = bind(match, target, body.toByteArray(), BODY_BYTES_MAX);
+        return handleAs(
+                new ApiCall(caller, nodes, cluster.image(), memory), route, target, request);
     }
 
     private void requireServing() {
@@ -204,11 +215,14 @@ public final class ApiDispatcher implements HttpApi {
             return json(route.response(), new Empty());
         }
         boolean isStoredUser = users.containsKey(caller.principal().getName());
+        exchange.memory().setClient(caller.clientName());
         var request = bind(match, exchange, BODY_BYTES_MAX);
         if (isStoredUser) {
             rejectIfRemoved(caller);
         }
-        var response = handleAs(caller, cluster, route, exchange.target(), request);
+        // The body may have taken long, so the image is read now.
+        var call = new ApiCall(caller, cluster, cluster.image(), exchange.memory());
+        var response = handleAs(call, route, exchange.target(), request);
         if (isStoredUser && !isChange(route)) {
             rejectIfRemoved(caller);
         }
@@ -229,10 +243,19 @@ public final class ApiDispatcher implements HttpApi {
         }
     }
 
-    private Download handleAs(
-            Caller caller, NodeClient nodes, ApiRoute<?, ?> route, URI target, Object request) {
-        var call = new ApiCall(caller, nodes, cluster.image()); // The body may have taken long.
+    private Download handleAs(ApiCall call, ApiRoute<?, ?> route, URI target, Object request) {
         authorize(call, route, request);
+        var memory = Objects.requireNonNull(call.memory());
+        Supplier<Download> counted =
+                () -> {
+                    var response = run(call, route, target, request);
+                    memory.addResponse(response.heapBytes());
+                    return response;
+                };
+        return isChange(route) ? counted.get() : memory.repeatable(counted);
+    }
+
+    private Download run(ApiCall call, ApiRoute<?, ?> route, URI target, Object request) {
         Object response;
         try {
             response = handlers.handle(route, call, request);
@@ -242,7 +265,8 @@ public final class ApiDispatcher implements HttpApi {
             throw ApiException.invalid(invalid.getMessage());
         }
         if (isChange(route)) {
-            cluster.auditor().onHttpRequestCompleted(caller.actor(), route.method() + " " + target);
+            cluster.auditor()
+                    .onHttpRequestCompleted(call.caller().actor(), route.method() + " " + target);
         }
         return response instanceof Download download ? download : json(route.response(), response);
     }

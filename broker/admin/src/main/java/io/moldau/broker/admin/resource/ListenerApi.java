@@ -9,8 +9,13 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
+import io.moldau.broker.http.ExchangeMemory;
+import io.moldau.broker.http.HttpBody;
+import io.moldau.broker.http.MemoryShortageException;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
@@ -33,6 +38,10 @@ public record ListenerApi(
         boolean hasOpenRegistry,
         Supplier<PageAccess> pages) {
     private static final Logger LOGGER = LoggerFactory.getLogger(ListenerApi.class);
+
+    /// Of a body, until the listener counts the response.
+    private static final int COPIES = 3;
+
     private static final List<ApiRoute<?, ?>> REGISTRY_ROUTES =
             List.of(
                     ApiRoutes.SUBJECTS,
@@ -42,9 +51,16 @@ public record ListenerApi(
 
     /// Blocks until the request has been handled.
     @SuppressWarnings("CatchingUnchecked") // Reported to the client.
-    public PageResponse respond(Caller caller, PageRequest request) {
+    public PageResponse respond(Caller caller, PageRequest request, ExchangeMemory memory) {
         try {
-            return response(200, handle(caller, request));
+            var content = handle(caller, request, memory);
+            var body = HttpBody.of(content.content());
+            if (content.heapBytes() == 0 && body instanceof HttpBody.Streamed) {
+                memory.awaitResponse(COPIES * body.length());
+            }
+            return response(200, content, body);
+        } catch (MemoryShortageException shortage) {
+            return response(ApiException.tooManyRequests(String.valueOf(shortage.getMessage()), 1));
         } catch (ApiException rejection) {
             return response(rejection);
         } catch (RuntimeException failure) {
@@ -56,7 +72,7 @@ public record ListenerApi(
         }
     }
 
-    private Download handle(Caller caller, PageRequest request) {
+    private Download handle(Caller caller, PageRequest request, ExchangeMemory memory) {
         URI target;
         try {
             target = new URI(request.getTarget());
@@ -77,8 +93,9 @@ public record ListenerApi(
                 caller,
                 request.getMethod(),
                 target,
-                request.getBody().toByteArray(),
-                request.getThisNodeOnly());
+                request.getBody(),
+                request.getThisNodeOnly(),
+                memory);
     }
 
     private boolean isForDataOfPage(Caller caller, PageRequest request, URI target) {
@@ -98,15 +115,22 @@ public record ListenerApi(
 
     private static PageResponse response(ApiException rejection) {
         var json = JsonWriter.write(JsonType.of(ApiError.class), rejection.error());
-        return response(rejection.status(), new Download("application/json", json, Map.of()));
+        var content = new Download("application/json", json, Map.of());
+        return response(rejection.status(), content, HttpBody.of(content.content()));
     }
 
-    private static PageResponse response(int status, Download content) {
+    private static PageResponse response(int status, Download content, HttpBody body) {
+        var bytes = ByteString.newOutput(Math.toIntExact(body.length()));
+        try {
+            body.writeTo(bytes);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
         return PageResponse.newBuilder()
                 .setStatus(status)
                 .setContentType(content.contentType())
                 .putAllHeaders(content.headers())
-                .setBody(ByteString.copyFromUtf8(content.text()))
+                .setBody(bytes.toByteString())
                 .build();
     }
 }

@@ -9,11 +9,15 @@ import io.moldau.broker.admin.model.SchemaModel.SubjectDetail;
 import io.moldau.broker.admin.model.SchemaModel.SubjectRequest;
 import io.moldau.broker.admin.model.SchemaModel.SubjectSummary;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.http.ExchangeMemory;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.registry.subject.Access;
 import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SchemaStore;
 import io.moldau.broker.text.Json;
+import io.moldau.broker.text.TextContent;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.MetadataStore;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -40,8 +44,9 @@ public final class RegistryApi implements LocalRegistry {
     private final RouteTable routes;
 
     /// @param store enforces the limits on state
-    public RegistryApi(MetadataStore store, Clock clock) {
-        this.store = new SchemaStore(store, clock);
+    /// @param memory for parsed schemas
+    public RegistryApi(MetadataStore store, MemoryAccount memory, Clock clock) {
+        this.store = new SchemaStore(store, memory, clock);
         this.routes = new RouteTable(store.image().clusterId());
     }
 
@@ -49,8 +54,13 @@ public final class RegistryApi implements LocalRegistry {
     ///
     /// @throws RegistryException for an error
     /// @throws ApiException for a denial
-    String respond(
-            Access access, String method, URI target, String body, boolean acceptsNewFields) {
+    TextContent respond(
+            Access access,
+            String method,
+            URI target,
+            RequestBody body,
+            ExchangeMemory memory,
+            boolean acceptsNewFields) {
         // A URI takes the first segment of `//subjects/a` for a host.
         var path =
                 target.isAbsolute()
@@ -58,18 +68,47 @@ public final class RegistryApi implements LocalRegistry {
                         : target.getRawSchemeSpecificPart().split("\\?", 2)[0];
         var match = routes.find(method, Objects.requireNonNullElse(path, ""));
         var query = parseQuery(Objects.requireNonNullElse(target.getRawQuery(), ""));
+        boolean isRead = match.route().method().equals("GET");
+        var request =
+                new Request(
+                        // Serializers look up and register with POST. An old maximum is wrong.
+                        storeOf(
+                                access,
+                                (isRead || method.equals("POST"))
+                                        && !query.containsKey("fetchMaxId")),
+                        access,
+                        match.parameters(),
+                        query,
+                        body,
+                        memory,
+                        acceptsNewFields);
         var result =
-                match.route()
-                        .handler()
-                        .apply(
-                                new Request(
-                                        store,
-                                        access,
-                                        match.parameters(),
-                                        query,
-                                        body,
-                                        acceptsNewFields));
-        return result instanceof String text ? text : Json.of(result);
+                isRead
+                        ? memory.repeatable(() -> handle(match.route(), request))
+                        : handle(match.route(), request);
+        return result instanceof String text ? new TextContent.Whole(text) : Json.content(result);
+    }
+
+    /// Without a majority, neither an error nor a list is known to be right.
+    private static Object handle(RouteTable.Route route, Request request) {
+        Object result;
+        try {
+            result = route.handler().apply(request);
+        } catch (RegistryException rejection) {
+            throw request.store().mayLag() && rejection.status() < 429
+                    ? SchemaStore.noMajority()
+                    : rejection;
+        }
+        if (request.store().mayLag() && result instanceof Iterable) {
+            throw SchemaStore.noMajority();
+        }
+        request.memory().addResponse(ResponseSize.heapBytesOf(result));
+        return result;
+    }
+
+    private SchemaStore storeOf(Access access, boolean acceptsLag) {
+        var call = access.call();
+        return store.forRequest(call == null ? "" : call.caller().clientName(), acceptsLag);
     }
 
     private static Map<String, String> parseQuery(String rawQuery) {
@@ -93,10 +132,21 @@ public final class RegistryApi implements LocalRegistry {
     }
 
     @Override
-    public String forward(@Nullable ApiCall call, String method, String target, String body) {
+    public TextContent forward(@Nullable ApiCall call, String method, String target, String body) {
+        // The node's own reads are bounded by the caches that make them.
+        var memory =
+                Objects.requireNonNullElseGet(
+                        call == null ? null : call.memory(),
+                        () -> HttpMemory.unlimited().forRequest(""));
         return forAdminApi(() -> {
             try {
-                return respond(new Access(call), method, new URI(target), body, true);
+                return respond(
+                        new Access(call),
+                        method,
+                        new URI(target),
+                        RequestBody.of(body, memory),
+                        memory,
+                        true);
             } catch (URISyntaxException _) {
                 throw ApiException.invalid("The target is malformed.");
             }
@@ -105,12 +155,17 @@ public final class RegistryApi implements LocalRegistry {
 
     @Override
     public List<SubjectSummary> subjects(ApiCall call) {
-        return forAdminApi(() -> new SubjectViews(store, new Access(call)).list());
+        return forAdminApi(() -> views(call).list());
     }
 
     @Override
     public SubjectDetail describe(ApiCall call, SubjectRequest request) {
-        return forAdminApi(() -> new SubjectViews(store, new Access(call)).describe(request));
+        return forAdminApi(() -> views(call).describe(request));
+    }
+
+    private SubjectViews views(ApiCall call) {
+        var access = new Access(call);
+        return new SubjectViews(storeOf(access, false), access);
     }
 
     private static <T> T forAdminApi(Supplier<T> handler) {

@@ -9,8 +9,10 @@ import io.moldau.broker.admin.auth.HttpPeer;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.http.HttpBody;
 import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.http.HttpLimits;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.http.HttpReply;
 import io.moldau.broker.http.HttpServer;
 import io.moldau.broker.http.HttpService;
@@ -19,18 +21,16 @@ import io.moldau.broker.registry.subject.Access;
 import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.text.Json;
+import io.moldau.broker.text.TextContent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /// Serves the registry on its own port, with the login of the admin API.
@@ -50,16 +50,10 @@ public final class RegistryServer implements HttpService {
     /// Enough for the largest schema, escaped as a string.
     private static final int BODY_BYTES_MAX = 3 << 20;
 
-    /// Larger bodies share [#BODIES_BYTES_MAX].
-    private static final int SMALL_BODY_BYTES = 16 << 10;
-
-    private static final int BODIES_BYTES_MAX = 16 << 20;
-
     private final RegistryApi api;
     private final AllowedHosts hosts;
     private final Authenticator authenticator;
     private final Function<Caller, ApiCall> calls;
-    private final Semaphore bodyBytes = new Semaphore(BODIES_BYTES_MAX);
 
     /// @param calls throws [ApiException] while the node must not serve clients
     public RegistryServer(
@@ -73,14 +67,17 @@ public final class RegistryServer implements HttpService {
         this.calls = calls;
     }
 
-    public HttpServer open(InetSocketAddress listen, Optional<HttpTls> tls) throws IOException {
+    public HttpServer open(
+            InetSocketAddress listen, Optional<HttpTls> tls, Supplier<HttpMemory> memory)
+            throws IOException {
         return HttpServer.open(
                 listen,
                 new HttpServer.Options(
                         "registry-http",
                         LIMITS,
                         tls,
-                        task -> Thread.ofVirtual().name("registry").start(task)),
+                        task -> Thread.ofVirtual().name("registry").start(task),
+                        memory),
                 this);
     }
 
@@ -92,7 +89,7 @@ public final class RegistryServer implements HttpService {
                     accept.contains("application/json") && !accept.contains(CONTENT_TYPE)
                             ? "application/json"
                             : CONTENT_TYPE;
-            return reply(200, type, handle(exchange, authenticate(exchange)));
+            return reply(200, type, HttpBody.of(handle(exchange, authenticate(exchange))));
         } catch (ApiException rejection) {
             int status = rejection.status();
             return reply(
@@ -106,85 +103,63 @@ public final class RegistryServer implements HttpService {
 
     /// A change needs no token against requests of other sites, which the check of the origin
     /// rejects: this port has no session cookie.
-    private Access authenticate(HttpExchange exchange) {
+    private ApiCall authenticate(HttpExchange exchange) {
         RequestHead.check(exchange);
         if (!hosts.acceptsRequest(exchange, false)) {
             throw new RegistryException(40301, AllowedHosts.REJECTION.strip());
         }
         var peer = HttpPeer.of(exchange);
         authenticator.checkConnection(peer);
-        return new Access(calls.apply(authenticator.authenticate(peer, false)));
+        return calls.apply(authenticator.authenticate(peer, false));
     }
 
-    private String handle(HttpExchange exchange, Access access) throws IOException {
-        int reserved = reservationOf(exchange);
-        try {
-            if (!bodyBytes.tryAcquire(reserved, LIMITS.piece().toMillis(), TimeUnit.MILLISECONDS)) {
-                throw RegistryError.BUSY.with(
-                        "The node is receiving too many large schemas. Try again.");
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new IOException(interrupted);
-        }
-        try {
-            boolean hasBody = exchange.method().equals("POST") || exchange.method().equals("PUT");
-            boolean acceptsNewFields =
-                    Boolean.parseBoolean(
-                            exchange.headers().get("Confluent-Accept-Unknown-Properties"));
-            return api.respond(
-                    access,
-                    exchange.method(),
-                    exchange.target(),
-                    hasBody ? textOf(exchange.body().read(BODY_BYTES_MAX + 1)) : "",
-                    acceptsNewFields);
-        } finally {
-            bodyBytes.release(reserved);
-        }
-    }
-
-    private static int reservationOf(HttpExchange exchange) {
-        var length = Objects.requireNonNullElse(exchange.headers().get("Content-Length"), "0");
-        if (exchange.headers().contains("Transfer-Encoding") || !length.matches("[0-9]{1,9}")) {
-            return BODY_BYTES_MAX;
-        }
-        return Integer.parseInt(length) <= SMALL_BODY_BYTES
-                ? 0
-                : Math.min(BODY_BYTES_MAX, Integer.parseInt(length));
-    }
-
-    private static String textOf(byte[] body) {
+    private TextContent handle(HttpExchange exchange, ApiCall call) throws IOException {
+        var memory = exchange.memory();
+        // A request keeps its body while it waits for a check, which must not delay a lookup.
+        var path = exchange.target().getRawPath();
+        boolean mayCheck = path.contains("/versions") && exchange.method().equals("POST");
+        memory.setClient(call.caller().clientName() + (mayCheck ? " checks" : ""));
+        boolean hasBody = exchange.method().equals("POST") || exchange.method().equals("PUT");
+        var body = hasBody ? exchange.body().read(BODY_BYTES_MAX + 1) : new byte[0];
         if (body.length > BODY_BYTES_MAX) {
             throw RegistryError.SCHEMA_TOO_LARGE.with(
                     "The body must not exceed %s bytes.".formatted(BODY_BYTES_MAX));
         }
-        try {
-            var text = UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (CharacterCodingException _) {
-            throw new RegistryException(400, "The body of the request is not UTF-8.");
-        }
+        boolean acceptsNewFields =
+                Boolean.parseBoolean(exchange.headers().get("Confluent-Accept-Unknown-Properties"));
+        return api.respond(
+                new Access(call),
+                exchange.method(),
+                exchange.target(),
+                RequestBody.of(body, memory),
+                memory,
+                acceptsNewFields);
     }
 
     @Override
     public HttpReply error(String target, int status, String message) {
-        return reply(new RegistryException(status, message));
+        return reply(
+                status == 429
+                        ? RegistryError.BUSY.with(message)
+                        : new RegistryException(status, message));
     }
 
     private static HttpReply reply(RegistryException rejection) {
-        return reply(
-                rejection.status(),
-                CONTENT_TYPE,
+        var json =
                 Json.of(
                         new TreeMap<>(
                                 Map.of(
                                         "error_code",
                                         rejection.code(),
                                         "message",
-                                        String.valueOf(rejection.getMessage())))));
+                                        String.valueOf(rejection.getMessage()))));
+        return reply(
+                rejection.status(),
+                CONTENT_TYPE,
+                new HttpBody.Bytes(ByteBuffer.wrap(json.getBytes(UTF_8))));
     }
 
-    private static HttpReply reply(int status, String type, String body) {
+    private static HttpReply reply(int status, String type, HttpBody body) {
         return new HttpReply(
                 status,
                 Map.of(
@@ -194,6 +169,6 @@ public final class RegistryServer implements HttpService {
                         "no-store",
                         "X-Content-Type-Options",
                         "nosniff"),
-                ByteBuffer.wrap(body.getBytes(UTF_8)));
+                body);
     }
 }

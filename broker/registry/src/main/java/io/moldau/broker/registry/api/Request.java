@@ -4,8 +4,7 @@ import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
-import io.moldau.broker.registry.format.InvalidSchemaException;
-import io.moldau.broker.registry.format.JsonTrees;
+import io.moldau.broker.http.ExchangeMemory;
 import io.moldau.broker.registry.subject.Access;
 import io.moldau.broker.registry.subject.Registrar;
 import io.moldau.broker.registry.subject.RegistryError;
@@ -39,9 +38,11 @@ record Request(
         Access access,
         Map<String, String> path,
         Map<String, String> query,
-        String body,
+        RequestBody body,
+        ExchangeMemory memory,
         boolean acceptsNewFields) {
-    /// A client may send back what it has received.
+    private static final int GENERATED_BYTES_MAX = 32 << 20;
+
     private static final Set<String> SCHEMA_FIELDS =
             Set.of(
                     "schema",
@@ -50,10 +51,8 @@ record Request(
                     "id",
                     "version",
                     "guid",
-                    "subject",
-                    "ts",
-                    "deleted",
-                    "maxId");
+                    "metadata",
+                    "ruleSet");
 
     SchemaReader reader() {
         return new SchemaReader(store, access);
@@ -145,21 +144,30 @@ record Request(
         }
     }
 
-    /// Returns the body. A field outside `known` is rejected unless it is empty.
+    boolean hasBody() {
+        return !body.isEmpty();
+    }
+
+    /// Returns the `known` fields of the body. Others are ignored.
     JsonNode json(Set<String> known) {
-        JsonNode json;
-        try {
-            json = JsonTrees.parse(body);
-        } catch (InvalidSchemaException invalid) {
-            throw new RegistryException(
-                    400, "The body of the request is invalid. " + invalid.getMessage());
+        return body.read(known);
+    }
+
+    /// Counts a text of the response that the metadata does not hold.
+    String generated(String text) {
+        memory.require(2L * text.length());
+        if (memory.responseBytes() > GENERATED_BYTES_MAX) {
+            throw RegistryError.SCHEMA_TOO_LARGE.with(
+                    "In this format, the schemas exceed %s characters. Ask for fewer, with limit and offset."
+                            .formatted(GENERATED_BYTES_MAX / 2));
         }
-        if (!json.isObject()) {
-            throw new RegistryException(400, "The body of the request must be a JSON object.");
-        }
-        for (var field : json.properties()) {
-            var name = field.getKey();
-            if (!known.contains(name) && !isEmpty(field.getValue())) {
+        return text;
+    }
+
+    /// Ignoring these fields would report a success without its effect.
+    static void rejectUnlessEmpty(JsonNode json, String... names) {
+        for (var name : names) {
+            if (json.hasNonNull(name) && !isEmpty(json.get(name))) {
                 throw name.matches("(?i).*(metadata|ruleset)")
                         ? RegistryError.INVALID_RULE_SET.with(
                                 "Moldau's schema registry does not support data contracts, and the request has the field %s."
@@ -167,7 +175,6 @@ record Request(
                         : RegistryException.unsupported("the field " + quote(name));
             }
         }
-        return json;
     }
 
     private static boolean isEmpty(JsonNode value) {
@@ -179,6 +186,7 @@ record Request(
     /// @param isRegistration whether the ID and the version count
     Registrar registrar(boolean isRegistration) {
         var json = json(SCHEMA_FIELDS);
+        rejectUnlessEmpty(json, "metadata", "ruleSet");
         if (!json.path("schema").isTextual() || json.get("schema").asText().isBlank()) {
             throw invalid("The body needs the field schema, with the schema as a string.");
         }

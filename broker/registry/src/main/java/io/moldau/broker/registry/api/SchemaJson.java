@@ -22,11 +22,12 @@ record SchemaJson(Request request) {
                         == (format.equals("serialized") ? SchemaType.PROTOBUF : SchemaType.AVRO);
         return format.isEmpty() || !applies
                 ? schema.text()
-                : request.store()
-                        .parsing(deadline ->
-                                References.parse(schema, registry, deadline)
-                                        .formatted(format)
-                                        .orElse(schema.text()));
+                : request.generated(
+                        request.store()
+                                .parsing(deadline ->
+                                        References.parse(schema, registry, deadline)
+                                                .formatted(format)
+                                                .orElse(schema.text())));
     }
 
     Map<String, Object> of(StoredSchema schema, SchemasImage registry) {

@@ -1,6 +1,5 @@
 package io.moldau.broker.registry.api;
 
-import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SchemaReader;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
@@ -17,8 +16,6 @@ import org.jspecify.annotations.NullMarked;
 final class SchemaRoutes {
     /// As in Confluent's registry; `offset` selects the next ones.
     private static final int LISTED_MAX = 1_000;
-
-    private static final int LISTED_CHARS_MAX = 16 << 20;
 
     private SchemaRoutes() {}
 
@@ -88,13 +85,6 @@ final class SchemaRoutes {
                                                     : 0)
                                     .map(version -> new Found(registry, subject.name(), version));
                         });
-        var page = request.page(all, LISTED_MAX);
-        if (page.stream().mapToLong(each -> each.schema().text().length()).sum()
-                > LISTED_CHARS_MAX) {
-            throw RegistryError.SCHEMA_TOO_LARGE.with(
-                    "These schemas exceed %s characters. Ask for fewer, with limit and offset."
-                            .formatted(LISTED_CHARS_MAX));
-        }
-        return page.stream().map(new SchemaJson(request)::of).toList();
+        return request.page(all, LISTED_MAX).stream().map(new SchemaJson(request)::of).toList();
     }
 }

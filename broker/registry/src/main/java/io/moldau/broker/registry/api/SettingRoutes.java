@@ -61,7 +61,9 @@ final class SettingRoutes {
 
     /// Some clients send back the name that they have read.
     private static Object setConfig(Request request) {
-        var json = request.json(Set.of("compatibility", "compatibilityLevel", "normalize"));
+        var json =
+                request.json(Set.of("compatibility", "compatibilityLevel", "normalize", "alias"));
+        Request.rejectUnlessEmpty(json, "alias");
         var changed = Settings.newBuilder();
         var response = new LinkedHashMap<String, Object>();
         var level =

@@ -58,7 +58,7 @@ record SubjectViews(SchemaStore store, Access access) {
                         subject,
                         Objects.requireNonNullElse(request.version(), SchemaReader.LATEST),
                         true);
-        return store.parsing(deadline -> {
+        return store.checking(deadline -> {
             var parsed = References.parse(shown.schema(), registry, deadline);
             return new SubjectDetail(
                     summary(registry, subject),

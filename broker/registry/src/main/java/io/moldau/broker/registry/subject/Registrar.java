@@ -36,14 +36,18 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         access.requireDescribe(subject);
         var registry = store.current();
         var versions = SchemaReader.existing(registry, subject, withDeleted);
-        return store.parsing(deadline ->
-                        match(
-                                Candidate.of(request, registry, access, deadline),
-                                versions,
-                                registry,
-                                deadline))
+        return find(versions, registry)
                 .map(version -> new Found(registry, subject, version))
                 .orElseThrow(() -> RegistryError.SCHEMA_NOT_FOUND.with("Schema not found"));
+    }
+
+    private Optional<Version> find(List<Version> versions, SchemasImage registry) {
+        return store.parsing(deadline ->
+                match(
+                        Candidate.of(request, registry, access, deadline),
+                        versions,
+                        registry,
+                        deadline));
     }
 
     /// Returns why the subject's level rejects the schema.
@@ -60,7 +64,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                 number == null || live.isEmpty()
                         ? live
                         : List.of(SchemaReader.find(registry, subject, number, false).version());
-        return store.parsing(deadline -> {
+        return store.checking(deadline -> {
             var candidate = Candidate.of(request, registry, access, deadline);
             return match(candidate, versions, registry, deadline).isPresent()
                     ? List.of()
@@ -77,11 +81,21 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         if (skipsCheck) {
             access.require(AclOperation.ALTER_CONFIGS, subject, "RegisterSchema");
         }
+        var current = store.current();
+        if (request.id() == null && request.version() == null) {
+            // Serializers register what exists, which must wait for no check.
+            var live = current.subject(subject).versions(false);
+            var existing = live.isEmpty() ? Optional.<Version>empty() : find(live, current);
+            if (existing.isPresent()) {
+                return new Registered(
+                        current, existing.get().number(), current.schemaOf(existing.get()));
+            }
+        }
         return store.changing(
                 subject,
                 registry -> {
                     var checked =
-                            store.parsing(deadline -> prepare(registry, skipsCheck, deadline));
+                            store.checking(deadline -> prepare(registry, skipsCheck, deadline));
                     return checked.existing()
                             .map(version ->
                                     new Registered(

@@ -2,10 +2,9 @@ package io.moldau.broker.registry.subject;
 
 import io.moldau.broker.admin.cluster.NodeResults;
 import io.moldau.broker.admin.route.ApiException;
-import io.moldau.broker.registry.format.CheckLimitException;
 import io.moldau.broker.registry.format.Deadline;
-import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.env.Clock;
+import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -14,31 +13,21 @@ import io.moldau.metadata.schema.command.RegistryDecisions;
 import io.moldau.proto.registry.RegistryChange;
 import io.moldau.proto.registry.SubjectChange;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.NullMarked;
 
-/// Reads and changes the registry's state in the metadata quorum. Thread-safe.
+/// Reads and changes the registry's state in the metadata quorum, [for one request][#forRequest].
 ///
 /// There is no primary node. Any node checks a change against its image, and the quorum rejects the
 /// change if the subject has had another one since.
 @NullMarked
 public final class SchemaStore {
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(5);
-
-    /// Bounds the memory of parsed schemas.
-    private static final int CHECKS_MAX = 4;
 
     private static final class StaleException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -50,16 +39,50 @@ public final class SchemaStore {
 
     private final MetadataStore store;
     private final Clock clock;
-    private final Semaphore checks = new Semaphore(CHECKS_MAX, true);
+    private final Shared shared;
+    private final String client;
+    private final boolean acceptsLag;
+    private Barrier barrier = Barrier.NOT_TRIED;
 
-    /// Keep this node's changes of one subject from invalidating each other.
-    private final List<Lock> locks =
-            Stream.<Lock>generate(() -> new ReentrantLock(true)).limit(256).toList();
+    /// What the requests of a node share.
+    private record Shared(
+            ReadBarrier barrier, ParsingQueue lookups, ParsingQueue checks, SubjectLocks locks) {}
+
+    private enum Barrier {
+        NOT_TRIED,
+        PASSED,
+        FAILED
+    }
 
     /// @param store enforces the limits on state
-    public SchemaStore(MetadataStore store, Clock clock) {
+    /// @param memory for parsed schemas
+    public SchemaStore(MetadataStore store, MemoryAccount memory, Clock clock) {
+        this(
+                store,
+                clock,
+                new Shared(
+                        new ReadBarrier(store, clock),
+                        new ParsingQueue("schema-lookup", memory, clock),
+                        new ParsingQueue("schema-check", memory, clock),
+                        new SubjectLocks()),
+                "",
+                false);
+    }
+
+    private SchemaStore(
+            MetadataStore store, Clock clock, Shared shared, String client, boolean acceptsLag) {
         this.store = store;
         this.clock = clock;
+        this.shared = shared;
+        this.client = client;
+        this.acceptsLag = acceptsLag;
+    }
+
+    /// Returns the store of one request, which waits for at most one successful barrier.
+    ///
+    /// @param acceptsLag whether [#current] succeeds without a majority; see [#mayLag]
+    public SchemaStore forRequest(String client, boolean acceptsLag) {
+        return new SchemaStore(store, clock, shared, client, acceptsLag);
     }
 
     /// Returns the state as this node has applied it.
@@ -67,49 +90,64 @@ public final class SchemaStore {
         return store.image().schemas();
     }
 
-    /// Returns a state with every change that any node has acknowledged.
+    /// Returns a state with every change that any node had acknowledged before the request.
     public SchemasImage current() {
-        var _ = await(store.barrier());
+        if (!acceptsLag) {
+            awaitBarrier();
+        } else if (barrier == Barrier.NOT_TRIED) {
+            barrier = shared.barrier().await() ? Barrier.PASSED : Barrier.FAILED;
+        }
         return local();
     }
 
-    /// Runs work that parses schemas, within the limits on time and concurrency.
+    /// Returns true if [#current] has returned a state that may lack changes. It then proves that a
+    /// schema was registered, but not that one is absent.
+    public boolean mayLag() {
+        return barrier == Barrier.FAILED;
+    }
+
+    /// Returns the error for a response that needs the whole state.
+    public static RegistryException noMajority() {
+        return RegistryError.TIMED_OUT.with(
+                "This node cannot reach a majority of the metadata quorum. It returns the schemas that it has, but cannot tell whether there are others. Repeat the request; 'moldau cluster health' shows the cause.");
+    }
+
+    private void awaitBarrier() {
+        if (barrier != Barrier.PASSED) {
+            var _ = await(store.barrier());
+            barrier = Barrier.PASSED;
+        }
+    }
+
+    /// Runs work that parses schemas but compares none. It never waits for a check.
+    ///
+    /// @param work runs on another thread, possibly more than once
     public <T> T parsing(Function<Deadline, T> work) {
-        try {
-            if (!checks.tryAcquire(CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw RegistryError.BUSY.with("The node is checking too many schemas. Try again.");
-            }
-        } catch (InterruptedException _) {
-            throw interrupted();
+        return shared.lookups().run(client, work);
+    }
+
+    /// Like [#parsing], for work that validates or compares schemas.
+    public <T> T checking(Function<Deadline, T> work) {
+        if (mayLag()) {
+            throw noMajority();
         }
-        try {
-            return work.apply(new Deadline(clock, CHECK_TIMEOUT));
-        } catch (InvalidSchemaException | CheckLimitException invalid) {
-            throw RegistryError.INVALID_SCHEMA.with("Invalid schema. " + invalid.getMessage());
-        } finally {
-            checks.release();
-        }
+        return shared.checks().run(client, work);
     }
 
     /// Runs `attempt`, which may call [#submit], until its state is not stale.
     <T> T changing(String subject, Function<SchemasImage, T> attempt) {
         long endNanos = clock.monotonicNanos() + CHANGE_TIMEOUT.toNanos();
-        var _ = current();
-        var lock = locks.get(Math.floorMod(subject.hashCode(), locks.size()));
+        awaitBarrier();
         do {
-            try {
-                if (!lock.tryLock(endNanos - clock.monotonicNanos(), TimeUnit.NANOSECONDS)) {
-                    break;
-                }
-            } catch (InterruptedException _) {
-                throw interrupted();
+            if (!shared.locks().tryLock(subject, endNanos - clock.monotonicNanos())) {
+                break;
             }
             try {
                 return attempt.apply(local());
             } catch (StaleException _) {
                 // This node has now applied the other change.
             } finally {
-                lock.unlock();
+                shared.locks().unlock(subject);
             }
         } while (clock.monotonicNanos() - endNanos < 0);
         throw RegistryError.BUSY.with(
@@ -177,10 +215,5 @@ public final class SchemaStore {
             throw RegistryError.TIMED_OUT.with(
                     "The metadata quorum did not respond, so a change may or may not have taken effect. Repeat the request; 'moldau cluster health' shows the cause.");
         }
-    }
-
-    private static RegistryException interrupted() {
-        Thread.currentThread().interrupt();
-        return RegistryError.TIMED_OUT.with("The request was interrupted.");
     }
 }

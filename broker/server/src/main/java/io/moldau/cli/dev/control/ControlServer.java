@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.http.HttpLimits;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.http.HttpReply;
 import io.moldau.broker.http.HttpServer;
 import io.moldau.broker.http.HttpService;
@@ -71,7 +72,8 @@ public final class ControlServer implements AutoCloseable {
                         "control-http",
                         LIMITS,
                         Optional.empty(),
-                        task -> Thread.ofPlatform().daemon().name("control").start(task));
+                        task -> Thread.ofPlatform().daemon().name("control").start(task),
+                        HttpMemory::unlimited);
         var address = new InetSocketAddress(InetAddress.ofLiteral(HOST), 0);
         server = HttpServer.open(address, options, new Service());
     }

@@ -17,6 +17,7 @@ import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.http.HttpMemory;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import io.moldau.testing.Tier;
@@ -209,7 +210,8 @@ class ListenerApiTest {
         var request = PageRequest.newBuilder().setMethod("GET").setTarget("/api/v1/trash").build();
 
         var response =
-                new ListenerApi(null, false, false, () -> PageAccess.ALL).respond(caller, request);
+                new ListenerApi(null, false, false, () -> PageAccess.ALL)
+                        .respond(caller, request, HttpMemory.unlimited().forRequest(""));
 
         assertThat(response.getStatus()).isEqualTo(403);
         assertThat(response.getBody().toStringUtf8()).contains(ApiError.LOCAL_ONLY);

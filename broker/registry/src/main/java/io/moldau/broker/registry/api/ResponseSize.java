@@ -1,0 +1,40 @@
+package io.moldau.broker.registry.api;
+
+import io.moldau.broker.http.HttpBody;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Estimates the heap that the result of a route takes until it has been sent. Its strings belong
+/// to the metadata, or [have been counted][Request#generated].
+@NullMarked
+final class ResponseSize {
+    private static final int MAP_BYTES = 128;
+    private static final int ENTRY_BYTES = 48;
+    private static final int ELEMENT_BYTES = 24;
+
+    private long objectBytes;
+    private long chars;
+
+    private ResponseSize() {}
+
+    static long heapBytesOf(Object result) {
+        var size = new ResponseSize();
+        size.add(result);
+        return size.objectBytes + Math.min(3 * size.chars, HttpBody.ENCODING_BYTES_MAX);
+    }
+
+    private void add(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            objectBytes += MAP_BYTES + (long) ENTRY_BYTES * map.size();
+            map.values().forEach(this::add);
+        } else if (value instanceof Iterable<?> elements) {
+            for (var element : elements) {
+                objectBytes += ELEMENT_BYTES;
+                add(element);
+            }
+        } else if (value instanceof String text) {
+            chars += text.length();
+        }
+    }
+}
