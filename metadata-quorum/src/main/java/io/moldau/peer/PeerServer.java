@@ -8,7 +8,6 @@ import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.util.MutableHandlerRegistry;
 import io.moldau.env.FailureCauses;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -44,7 +43,7 @@ public final class PeerServer implements AutoCloseable {
 
     private static final long KEEP_ALIVE_TIMEOUT_MS = 5_000;
 
-    private final MutableHandlerRegistry services = new MutableHandlerRegistry();
+    private final PeerServices services = new PeerServices();
     private final Map<String, Executor> serviceExecutors = new ConcurrentHashMap<>();
     private final ExecutorService platformThreads =
             Executors.newCachedThreadPool(
@@ -158,9 +157,16 @@ public final class PeerServer implements AutoCloseable {
     /// Adds a service, or replaces the one of the same name. Its handlers may wait, but not for a
     /// disk.
     public void serve(ServerServiceDefinition service) {
-        boolean isProtected = protection.isProtected(service.getServiceDescriptor().getName());
-        services.addService(
-                isProtected ? ServerInterceptors.intercept(service, connections) : service);
+        serve(service.getServiceDescriptor().getName(), () -> service);
+    }
+
+    /// Like [#serve(ServerServiceDefinition)], but creates the service at its first call.
+    public void serve(String name, Supplier<ServerServiceDefinition> service) {
+        services.add(
+                name,
+                protection.isProtected(name)
+                        ? () -> ServerInterceptors.intercept(service.get(), connections)
+                        : service);
     }
 
     /// Adds a service whose handlers run on the event loop and must never block. This is for

@@ -7,6 +7,8 @@ import io.moldau.peer.PeerServer;
 import io.moldau.proto.quorum.AppendRequest;
 import io.moldau.proto.quorum.AppendResponse;
 import io.moldau.proto.quorum.ForwardGrpc;
+import io.moldau.proto.quorum.MembersGrpc;
+import io.moldau.proto.quorum.ProgressGrpc;
 import io.moldau.quorum.common.PeerAddressRegistry;
 import io.moldau.quorum.common.PeerGuard;
 import io.moldau.quorum.progress.ProgressMonitor;
@@ -76,8 +78,12 @@ final class QuorumPeerServices {
                 RaftService.SERVICE,
                 () -> new AppendReceiver(server.eventLoop(), link, this::onLeaderStream).stream());
         server.serveOnEventLoop(new ForwardService().bindService());
-        server.serve(new QuorumStatusService(clusterId, status).bindService());
-        server.serve(new ProgressService(clusterId, progress).bindService());
+        server.serve(
+                MembersGrpc.SERVICE_NAME,
+                () -> new QuorumStatusService(clusterId, status).bindService());
+        server.serve(
+                ProgressGrpc.SERVICE_NAME,
+                () -> new ProgressService(clusterId, progress).bindService());
     }
 
     CompletableFuture<QuorumStatus> fetchStatus(RaftPeerId leader) {

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.moldau.peer.PeerServer;
 import io.moldau.proto.divergence.ChecksumResponse;
 import io.moldau.proto.divergence.CompareRequest;
+import io.moldau.proto.divergence.DivergenceGrpc;
 import io.moldau.quorum.divergence.LocalMember.View;
 import io.moldau.quorum.durability.CommittedEntries.Conflict;
 import java.util.HashSet;
@@ -52,7 +53,7 @@ public final class DivergenceMonitor {
         this.client = new DivergenceClient(clusterId, channels);
         this.verdicts = new DivergenceVerdicts(local);
         this.service = new DivergenceService(clusterId, local, verdicts);
-        server.serve(service.bindService());
+        server.serve(DivergenceGrpc.SERVICE_NAME, service::bindService);
     }
 
     /// Describes a difference for which no side has a majority.

@@ -1,7 +1,6 @@
 package io.moldau.broker.balancer;
 
 import io.grpc.Channel;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.config.BrokerConfig;
@@ -11,6 +10,7 @@ import io.moldau.metadata.balancer.BalancerStatus;
 import io.moldau.metadata.balancer.NodeLoad;
 import io.moldau.metadata.balancer.command.BalancerStatusCodec;
 import io.moldau.peer.PeerCaller;
+import io.moldau.peer.PeerServer;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.balancer.BalancerGrpc;
 import io.moldau.proto.balancer.DescribeRequest;
@@ -54,10 +54,10 @@ public final class BalancerService implements AutoCloseable {
         runner.start();
     }
 
-    /// Enables calls to other nodes, and returns the service that serves their calls.
-    public ServerServiceDefinition connect(Function<HostPort, Channel> peerChannels) {
-        peers.connect(peerChannels);
-        return new PeerService().bindService();
+    /// Enables calls to other nodes, and serves theirs.
+    public void connect(PeerServer server, Function<HostPort, Channel> channels) {
+        peers.connect(channels);
+        server.serve(BalancerGrpc.SERVICE_NAME, () -> new PeerService().bindService());
     }
 
     /// Requests the status from the controller. It reflects every command that this node has

@@ -2,7 +2,6 @@ package io.moldau.broker.share;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.partition.AppendJob;
 import io.moldau.broker.partition.PartitionLookup;
@@ -14,6 +13,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.peer.PeerCaller;
+import io.moldau.peer.PeerServer;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.share.AppendRequest;
 import io.moldau.proto.share.AppendResponse;
@@ -45,11 +45,13 @@ public final class SharePeers {
         this.replicaManager = replicaManager;
     }
 
-    /// Enables calls to other nodes, and returns the service that serves their calls.
-    public ServerServiceDefinition connect(
-            Function<HostPort, Channel> peerChannels, SharePartitionManager manager) {
-        peers.connect(peerChannels);
-        return new Service(manager).bindService();
+    /// Enables calls to other nodes, and serves theirs.
+    public void connect(
+            PeerServer server,
+            Function<HostPort, Channel> channels,
+            SharePartitionManager manager) {
+        peers.connect(channels);
+        server.serve(SharePartitionsGrpc.SERVICE_NAME, () -> new Service(manager).bindService());
     }
 
     /// Appends a batch of dead letters. Completes with the reason if it is not known to be

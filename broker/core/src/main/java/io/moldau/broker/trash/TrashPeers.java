@@ -1,13 +1,13 @@
 package io.moldau.broker.trash;
 
 import io.grpc.Channel;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.storage.LogManager;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.TrashedTopic;
 import io.moldau.peer.PeerCaller;
+import io.moldau.peer.PeerServer;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.trash.FindExpiredRequest;
 import io.moldau.proto.trash.FindExpiredResponse;
@@ -46,12 +46,10 @@ public final class TrashPeers implements TrashExpiryLookup {
         this.diskExecutor = diskExecutor;
     }
 
-    /// Enables calls to other nodes.
-    ///
-    /// @return the service that answers their calls
-    public ServerServiceDefinition connect(Function<HostPort, Channel> channels) {
+    /// Enables calls to other nodes, and serves theirs.
+    public void connect(PeerServer server, Function<HostPort, Channel> channels) {
         peers.connect(channels);
-        return new Service().bindService();
+        server.serve(TrashedLogAgesGrpc.SERVICE_NAME, () -> new Service().bindService());
     }
 
     @Override

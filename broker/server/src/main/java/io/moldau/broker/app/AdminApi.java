@@ -42,6 +42,7 @@ import io.moldau.broker.lag.GroupLagCalculator;
 import io.moldau.broker.lag.LagSampler;
 import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.traffic.TrafficHistory;
+import io.moldau.proto.admin.AdminNodesGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -131,7 +132,11 @@ final class AdminApi implements RouteSecurity {
     /// Serves the calls of other nodes.
     void connect(PeerLink link) {
         link.server()
-                .serve(new AdminNodesService(node.quorum()::image, this::localNode).bindService());
+                .serve(
+                        AdminNodesGrpc.SERVICE_NAME,
+                        () ->
+                                new AdminNodesService(node.quorum()::image, this::localNode)
+                                        .bindService());
     }
 
     HttpApi httpApi() {

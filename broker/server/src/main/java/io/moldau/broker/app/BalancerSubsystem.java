@@ -43,7 +43,7 @@ record BalancerSubsystem(BalancerService service, LogDirBalancer logDirs) implem
 
     @Override
     public void connect(PeerLink link) {
-        link.server().serve(service.connect(link.channels()::to));
+        service.connect(link.server(), link.channels()::to);
     }
 
     @Override

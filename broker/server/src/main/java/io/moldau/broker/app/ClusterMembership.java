@@ -15,6 +15,7 @@ import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.HostPort;
 import io.moldau.peer.PeerUnavailableException;
+import io.moldau.proto.membership.MembershipGrpc;
 import io.moldau.quorum.MetadataQuorum;
 import io.moldau.quorum.bootstrap.AdmissionRequest;
 import io.moldau.quorum.bootstrap.BootstrapException;
@@ -292,7 +293,7 @@ final class ClusterMembership implements AutoCloseable {
                                 initialNodes));
         var bootstrap = new ClusterBootstrap(directory, stored, bootstrapConfig, peers.channels());
         service = new MembershipService(peers.channels(), bootstrap::onDiscoveryRequest);
-        peers.server().serve(service.bindService());
+        peers.server().serve(MembershipGrpc.SERVICE_NAME, service::bindService);
         stored = bootstrap.awaitMembership(onWaiting);
     }
 
@@ -360,7 +361,7 @@ final class ClusterMembership implements AutoCloseable {
     private void serveMembership(PeerLink peers) {
         if (service == null) {
             service = new MembershipService(peers.channels(), _ -> discoveryResponse());
-            peers.server().serve(service.bindService());
+            peers.server().serve(MembershipGrpc.SERVICE_NAME, service::bindService);
         } else {
             service.setDiscoveryResponder(_ -> discoveryResponse());
         }

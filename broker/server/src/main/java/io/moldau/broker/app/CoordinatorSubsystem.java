@@ -124,7 +124,7 @@ record CoordinatorSubsystem(
 
     @Override
     public void connect(PeerLink link) {
-        link.server().serve(logStarts.connect(link.channels()::to));
+        logStarts.connect(link.server(), link.channels()::to);
     }
 
     @Override

@@ -29,7 +29,7 @@ record CoreApiSubsystem(
         implements Subsystem {
     @Override
     public void connect(PeerLink link) {
-        link.server().serve(trash.connect(link.channels()::to));
+        trash.connect(link.server(), link.channels()::to);
     }
 
     @Override

@@ -93,7 +93,7 @@ record ShareSubsystem(
 
     @Override
     public void connect(PeerLink link) {
-        link.server().serve(peers.connect(link.channels()::to, requests.manager()));
+        peers.connect(link.server(), link.channels()::to, requests.manager());
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.moldau.broker.api.group;
 
 import io.grpc.Channel;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.partition.Partition;
@@ -10,6 +9,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.peer.PeerCaller;
+import io.moldau.peer.PeerServer;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.logstarts.FindRequest;
 import io.moldau.proto.logstarts.FindResponse;
@@ -41,12 +41,10 @@ public final class LogStartPeers implements LogStartLookup {
         this.replicaManager = replicaManager;
     }
 
-    /// Enables calls to other nodes.
-    ///
-    /// @return the service that answers their calls
-    public ServerServiceDefinition connect(Function<HostPort, Channel> channels) {
+    /// Enables calls to other nodes, and serves theirs.
+    public void connect(PeerServer server, Function<HostPort, Channel> channels) {
         peers.connect(channels);
-        return new Service().bindService();
+        server.serve(LogStartsGrpc.SERVICE_NAME, () -> new Service().bindService());
     }
 
     @Override
