@@ -55,7 +55,7 @@ auth:
   adminSecret: ""
   adminUser: admin
 
-# Serves the schema registry on port 8081 of the service. It uses HTTPS with tls.secret, and needs a login with auth.adminSecret.
+# Serves the schema registry on port 8081 of the service and of each pod. It uses HTTPS with tls.secret, and needs a login with auth.adminSecret.
 schemaRegistry: false
 
 # A job creates or updates these after each installation and upgrade. It deletes no topic and no user.

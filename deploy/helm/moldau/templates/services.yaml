@@ -25,6 +25,10 @@ spec:
   ports:
     - {name: kafka, port: 9092}
     - {name: cluster, port: 9094}
+    {{- if .Values.schemaRegistry }}
+    {{- /* Without a majority no pod is ready, but each still returns its schemas. */}}
+    - {name: schemas, port: 8081}
+    {{- end }}
 {{- if .Values.maintenance }}
 ---
 # Its DNS name tells the hooks of the running pods not to wait for each other.

@@ -65,6 +65,8 @@ class MetricsDocumentTest {
                 Map.of(
                         "remote.storage.url",
                         Files.createDirectory(directory.resolve("store")).toUri().toString(),
+                        "schema.registry.listen",
+                        "127.0.0.1:0",
                         "audit.log.file",
                         directory.resolve("audit.jsonl").toString(),
                         "offsets.retention.check.interval.ms",
@@ -104,6 +106,8 @@ class MetricsDocumentTest {
                     new StreamsTestMember(node.bootstrap(), "counter", "thread", "orders")) {
                 thread.join();
             }
+            // A failed request gives both request metrics of the registry a series.
+            node.api(1).send("GET", "/api/v1/registry?target=/schemas/ids/1", "");
             node.commands().run("cluster upgrade status"); // Probes the idle disk.
             // Offsets are reported as expiring during the last day of their retention.
             clock.aheadMs().set(TimeUnit.HOURS.toMillis(6 * 24 + 12));

@@ -27,10 +27,17 @@ public final class AllowedHosts {
     private static final Pattern IP_ADDRESS =
             Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+(%[^\\]]+)?]");
 
+    /// Names that no public name server resolves: those of containers, and of Kubernetes' services.
+    private static final Pattern PRIVATE_NAME =
+            Pattern.compile("[a-z0-9_-]+|[a-z0-9_.-]+\\.(svc|cluster\\.local|internal)");
+
     private static final Path LINUX_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     private final Set<String> names;
     private final boolean configured;
+
+    /// Most clients of a registry send the same header.
+    private volatile String lastAccepted = "localhost";
 
     /// @param own the host names in the node's settings
     /// @param allowed `admin.allowed.hosts`: names, `*.suffix` or `*`
@@ -83,10 +90,38 @@ public final class AllowedHosts {
     /// @param isRestricted whether the route never accepts an unknown name
     public boolean acceptsRequest(HttpExchange exchange, boolean isRestricted) {
         boolean isPublic = !isRestricted && !exchange.local().getAddress().isLoopbackAddress();
+        return namesOf(exchange).allMatch(host -> accepts(host, isPublic));
+    }
+
+    /// Checks a request to a schema registry that has neither a login nor TLS. Its clients use the
+    /// names of services, which the admin endpoint's setting must not exclude. A browser needs a
+    /// known name on every address, because it could change schemas.
+    public boolean acceptsRegistryRequest(HttpExchange exchange) {
+        var headers = exchange.headers();
+        boolean isPublic =
+                !exchange.local().getAddress().isLoopbackAddress()
+                        && !headers.contains("Origin")
+                        && !headers.get("User-Agent", "").startsWith("Mozilla/");
+        return namesOf(exchange)
+                .allMatch(host -> host.equals(lastAccepted) || acceptsForRegistry(host, isPublic));
+    }
+
+    private boolean acceptsForRegistry(String header, boolean isPublic) {
+        if (isPublic && !configured) {
+            return true;
+        }
+        boolean isKnown =
+                PRIVATE_NAME.matcher(normalized(header)).matches() || accepts(header, false);
+        if (isKnown) {
+            lastAccepted = header;
+        }
+        return isKnown;
+    }
+
+    private static Stream<String> namesOf(HttpExchange exchange) {
         var target = exchange.target();
         return Stream.concat(
-                        Stream.ofNullable(target.isAbsolute() ? target.getRawAuthority() : null),
-                        exchange.headers().getAll("Host").stream())
-                .allMatch(host -> accepts(host, isPublic));
+                Stream.ofNullable(target.isAbsolute() ? target.getRawAuthority() : null),
+                exchange.headers().getAll("Host").stream());
     }
 }

@@ -24,7 +24,9 @@ final class ResponseHead {
         headers.set("Date", DateFormatter.format(Date.from(Instant.now())));
         additional.forEach(header -> headers.add(spelling(header.getKey()), header.getValue()));
         reply.headers().forEach((name, value) -> headers.set(spelling(name), value));
-        headers.set(spelling("Content-Length"), reply.body().length());
+        if (reply.status() != 204) { // RFC 9110, section 8.6
+            headers.set("Content-length", reply.body().length());
+        }
         return head;
     }
 

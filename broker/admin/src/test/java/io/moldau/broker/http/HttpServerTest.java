@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.text.TextContent;
+import io.moldau.env.MemoryAccount;
 import io.moldau.env.TestCertificateAuthority;
+import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -31,6 +34,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +66,11 @@ class HttpServerTest {
     private Optional<HttpTls> tls = Optional.empty();
     private HttpServer server;
 
+    /// A request of more than 1 MB is oversized.
+    private final MemoryAccount account = new MemoryAccount(5 << 20);
+
+    private final HttpMemory memory = HttpMemory.of(account);
+
     private final class Service implements HttpService {
         @Override
         public HttpReply respond(HttpExchange exchange) throws IOException {
@@ -70,12 +79,24 @@ class HttpServerTest {
             return switch (path) {
                 case "/echo" -> reply(200, echo(exchange));
                 case "/large" -> new HttpReply(200, Map.of(), ByteBuffer.allocate(LARGE_BYTES));
+                case "/counted" -> counted(exchange);
                 case "/client" -> reply(200, exchange.client().getHostString());
                 case "/hangs" -> reply(200, released.thenApply(_ -> "<hangs>").join());
                 case "/bad-header" ->
                         new HttpReply(200, Map.of("A", "b\r\nC: d"), ByteBuffer.allocate(0));
                 default -> reply(200, "<" + path.substring(1) + ">");
             };
+        }
+
+        /// The query has the name of the client.
+        private static HttpReply counted(HttpExchange exchange) {
+            var held = exchange.memory();
+            held.setClient(exchange.target().getQuery());
+            return held.repeatable(() -> {
+                held.addResponse(LARGE_BYTES);
+                var text = new TextContent.Whole("x".repeat(LARGE_BYTES) + "<end>");
+                return new HttpReply(200, Map.of(), HttpBody.of(text));
+            });
         }
 
         private String echo(HttpExchange exchange) throws IOException {
@@ -112,6 +133,7 @@ class HttpServerTest {
             socket.close();
         }
         assertThat(server.bufferBytes()).isZero();
+        await().until(() -> account.usedBytes() == 0);
     }
 
     private void useTls(boolean isTls) {
@@ -129,7 +151,7 @@ class HttpServerTest {
         var limits = new HttpLimits(connectionsMax, 8 << 10, idle, head, piece, message, LONG);
         return HttpServer.open(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                new HttpServer.Options("test-http", limits, tls, threads, HttpMemory::unlimited),
+                new HttpServer.Options("test-http", limits, tls, threads, () -> memory),
                 new Service());
     }
 
@@ -202,6 +224,54 @@ class HttpServerTest {
         socket.shutdownOutput();
 
         assertThat(bodies(readAll(socket))).isEqualTo(names);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void withTlsAResponseThatDoesNotFitWaitsToo() throws IOException {
+        useTls(true);
+        assertThatTheSecondResponseWaits();
+    }
+
+    @Test
+    void aResponseThatDoesNotFitWaitsUntilAnotherHasBeenRead() throws IOException {
+        assertThatTheSecondResponseWaits();
+    }
+
+    private void assertThatTheSecondResponseWaits() throws IOException {
+        var first = send("GET /counted?a HTTP/1.1||GET /next" + LAST + "|");
+        await().until(() -> account.usedBytes() == LARGE_BYTES);
+        var second = send("GET /counted?a" + LAST + "|");
+        await().until(() -> memory.large().waiters() == 1);
+
+        assertThat(servesANewConnection()).isTrue();
+        assertThat(account.usedBytes()).isEqualTo(LARGE_BYTES);
+        assertThat(bodies(readAll(first))).containsExactly("end", "next");
+        assertThat(bodies(readAll(second))).containsExactly("end");
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aClientThatDoesNotReadLosesItsMemoryToAnother() throws IOException {
+        var slow = send("GET /counted?a" + LAST + "|");
+        await().until(() -> account.usedBytes() == LARGE_BYTES);
+
+        assertThat(bodies(readAll(send("GET /counted?b" + LAST + "|")))).containsExactly("end");
+        assertThat(bodies(readAll(slow))).isEmpty();
+    }
+
+    @Test
+    void aBodyWaitsForItsMemoryUntilAnotherClientHasLeft() throws IOException {
+        var head = "POST /echo" + LAST + "Content-Length: 200005||";
+        var first = send(head + "x".repeat(20_000));
+        await().until(() -> account.usedBytes() > 200_000);
+        var second = send(head + "x".repeat(20_000));
+        await().until(() -> memory.large().waiters() == 1);
+
+        first.close();
+        write(second, "x".repeat(180_000) + "<end>");
+
+        assertThat(bodies(readAll(second))).containsExactly("end");
     }
 
     @Test

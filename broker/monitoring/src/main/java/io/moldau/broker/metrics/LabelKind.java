@@ -28,6 +28,7 @@ public enum LabelKind {
                     case "address",
                             "area",
                             "cause",
+                            "code",
                             "current_state",
                             "gc",
                             "id",

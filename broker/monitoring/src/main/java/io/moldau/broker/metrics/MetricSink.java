@@ -1,15 +1,18 @@
 package io.moldau.broker.metrics;
 
+import io.moldau.broker.traffic.DurationStats;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot.InfoDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /// Receives the metric families of one scrape or export. They exist only for its duration, because
@@ -54,6 +57,17 @@ public abstract class MetricSink {
     /// @param name without the `_total` suffix
     public void counter(String name, String help, long value) {
         counter(name, help, (double) value);
+    }
+
+    /// Adds a histogram in seconds, with one series for each value of a label.
+    public void histograms(
+            String name, String help, String label, Map<String, DurationStats> times) {
+        var points =
+                times.entrySet().stream()
+                        .map(each ->
+                                HistogramPoints.of(
+                                        each.getValue(), Labels.of(label, each.getKey())));
+        add(new HistogramSnapshot(new MetricMetadata(name, help), points.toList()));
     }
 
     /// @param name without the `_info` suffix

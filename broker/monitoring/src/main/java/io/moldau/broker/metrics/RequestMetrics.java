@@ -4,8 +4,6 @@ import io.moldau.broker.traffic.DurationStats;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.broker.traffic.RequestTimes.ApiStats;
 import io.prometheus.metrics.model.snapshots.Exemplars;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
-import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.Quantile;
@@ -15,7 +13,7 @@ import io.prometheus.metrics.model.snapshots.SummarySnapshot.SummaryDataPointSna
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.DoubleStream;
@@ -68,7 +66,13 @@ public final class RequestMetrics extends MetricSource {
                 total,
                 nowNanos,
                 sink);
-        sink.add(histogram(total));
+        var byName = new LinkedHashMap<String, DurationStats>();
+        total.forEach((api, stats) -> byName.put(api.name, stats));
+        sink.histograms(
+                "moldau_request_seconds",
+                "Seconds from the last byte of a request to the first byte of its response",
+                "request",
+                byName);
     }
 
     private static Map<ApiKeys, DurationStats> select(
@@ -121,17 +125,6 @@ public final class RequestMetrics extends MetricSource {
                                 new Quantile(
                                         quantile, times.quantileSeconds(quantile) * MS_PER_SECOND))
                         .toList());
-    }
-
-    private static HistogramSnapshot histogram(Map<ApiKeys, DurationStats> times) {
-        List<HistogramDataPointSnapshot> points = new ArrayList<>();
-        times.forEach((api, total) -> points.add(HistogramPoints.of(total, labels(api.name))));
-        return new HistogramSnapshot(
-                new MetricMetadata(
-                        "moldau_request_seconds",
-                        "Seconds from the last byte of a request to the first byte of its"
-                                + " response"),
-                points);
     }
 
     private static Labels labels(String request) {

@@ -250,9 +250,10 @@ public final class BrokerNode implements AutoCloseable {
         add(JmxSubsystem.open(cluster, coordinators, shareGroups, network, remoteStats));
         register(node, directories, replicas.logManager(), report);
 
-        var monitoring = new Monitoring(List.copyOf(subsystems));
         var registry =
                 RegistryEndpoint.of(config).map(endpoint -> new SchemaRegistryPort(node, endpoint));
+        registry.ifPresent(this::add);
+        var monitoring = new Monitoring(List.copyOf(subsystems));
         adminApi =
                 new AdminApi(
                         membership,

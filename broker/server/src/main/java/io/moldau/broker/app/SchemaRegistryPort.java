@@ -8,6 +8,7 @@ import io.moldau.broker.app.exit.ExitReason;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.RegistryEndpoint;
 import io.moldau.broker.http.HttpMemory;
+import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.registry.api.RegistryApi;
 import io.moldau.broker.registry.api.RegistryServer;
 import io.moldau.env.HostPort;
@@ -16,13 +17,14 @@ import io.moldau.metadata.MinimumLevel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
 /// The built-in schema registry of this node. A node without it loads none of its classes.
 @NullMarked
-final class SchemaRegistryPort {
+final class SchemaRegistryPort implements Subsystem {
     private static final long VERIFICATION_LIFETIME_MS = 60_000;
 
     private final NodeContext node;
@@ -41,6 +43,11 @@ final class SchemaRegistryPort {
 
     LocalRegistry api() {
         return api;
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(api.newMetrics());
     }
 
     /// Binds the port, and returns the URL under which a client on this machine reaches it.

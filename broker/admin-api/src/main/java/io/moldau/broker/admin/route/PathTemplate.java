@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Matches paths against templates, in which a segment of the form `{name}` matches any value.
 public final class PathTemplate {
@@ -15,17 +17,25 @@ public final class PathTemplate {
     ///
     /// @param rawPath the path before percent-decoding, so that a parameter can contain `%2F`
     public static Optional<Map<String, String>> match(String template, String rawPath) {
-        var expected = template.split("/", -1);
-        var segments = rawPath.split("/", -1);
-        if (expected.length != segments.length) {
+        return match(List.of(template.split("/", -1)), segments(rawPath));
+    }
+
+    /// Returns the decoded segments of a path, with the empty ones.
+    public static List<String> segments(String rawPath) {
+        return Stream.of(rawPath.split("/", -1)).map(PathTemplate::decode).toList();
+    }
+
+    /// Like [#match(String, String)], for a caller that tries many templates.
+    public static Optional<Map<String, String>> match(List<String> template, List<String> path) {
+        if (template.size() != path.size()) {
             return Optional.empty();
         }
         var parameters = new HashMap<String, String>();
-        for (int i = 0; i < expected.length; i++) {
-            var segment = decode(segments[i]);
-            if (expected[i].startsWith("{")) {
-                parameters.put(expected[i].substring(1, expected[i].length() - 1), segment);
-            } else if (!expected[i].equals(segment)) {
+        for (int i = 0; i < template.size(); i++) {
+            var expected = template.get(i);
+            if (expected.startsWith("{")) {
+                parameters.put(expected.substring(1, expected.length() - 1), path.get(i));
+            } else if (!expected.equals(path.get(i))) {
                 return Optional.empty();
             }
         }
@@ -34,6 +44,8 @@ public final class PathTemplate {
 
     /// Unlike in a query, `+` in a path is not a space.
     private static String decode(String segment) {
-        return URLDecoder.decode(segment.replace("+", "%2B"), UTF_8);
+        return segment.indexOf('%') < 0
+                ? segment
+                : URLDecoder.decode(segment.replace("+", "%2B"), UTF_8);
     }
 }

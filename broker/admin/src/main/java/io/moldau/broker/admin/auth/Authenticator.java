@@ -42,6 +42,7 @@ public final class Authenticator {
     private final SessionStore sessions;
     private final CredentialVerifier verifier;
     private final SecretKeySpec tokenKey;
+    private final String anonymousToken;
 
     /// @param csrfToken the token that changes need; null if they need none
     private record Identity(
@@ -62,6 +63,11 @@ public final class Authenticator {
         var key = new byte[32];
         new SecureRandom().nextBytes(key);
         this.tokenKey = new SecretKeySpec(key, MAC);
+        this.anonymousToken = csrfToken("anonymous");
+    }
+
+    public boolean isLoginRequired() {
+        return policy.isLoginRequired();
     }
 
     /// Rejects a request that must not be served, whatever its credentials are.
@@ -232,7 +238,7 @@ public final class Authenticator {
                     new Identity(
                             KafkaPrincipal.ANONYMOUS,
                             policy.listeners().getFirst().name(),
-                            csrfToken("anonymous"),
+                            anonymousToken,
                             null));
         }
         var listener = certificateListener().orElse(null);

@@ -11,6 +11,7 @@ import io.moldau.broker.admin.model.SchemaModel.SubjectSummary;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.http.ExchangeMemory;
 import io.moldau.broker.http.HttpMemory;
+import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.registry.subject.Access;
 import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SchemaStore;
@@ -42,12 +43,26 @@ public final class RegistryApi implements LocalRegistry {
 
     private final SchemaStore store;
     private final RouteTable routes;
+    private final MetadataStore metadata;
+    private final Clock clock;
+    private final RequestStats stats = new RequestStats();
 
     /// @param store enforces the limits on state
     /// @param memory for parsed schemas
     public RegistryApi(MetadataStore store, MemoryAccount memory, Clock clock) {
         this.store = new SchemaStore(store, memory, clock);
         this.routes = new RouteTable(store.image().clusterId());
+        this.metadata = store;
+        this.clock = clock;
+    }
+
+    /// Returns the metrics for one reader.
+    public MetricSource newMetrics() {
+        return new RegistryMetrics(stats, store, () -> metadata.image().schemas());
+    }
+
+    RequestStats stats() {
+        return stats;
     }
 
     /// Returns the body of a successful response.
@@ -61,14 +76,35 @@ public final class RegistryApi implements LocalRegistry {
             RequestBody body,
             ExchangeMemory memory,
             boolean acceptsNewFields) {
-        // A URI takes the first segment of `//subjects/a` for a host.
-        var path =
-                target.isAbsolute()
-                        ? target.getRawPath()
-                        : target.getRawSchemeSpecificPart().split("\\?", 2)[0];
-        var match = routes.find(method, Objects.requireNonNullElse(path, ""));
+        long startNanos = clock.monotonicNanos();
+        var route = RequestStats.NO_ROUTE;
+        try {
+            // A URI takes the first segment of `//subjects/a` for a host.
+            var path =
+                    target.isAbsolute()
+                            ? target.getRawPath()
+                            : target.getRawSchemeSpecificPart().split("\\?", 2)[0];
+            var match = routes.find(method, Objects.requireNonNullElse(path, ""));
+            route = match.route().name();
+            return respond(access, match, target, body, memory, acceptsNewFields);
+        } catch (RuntimeException failure) {
+            stats.onFailed(route, failure);
+            throw failure;
+        } finally {
+            stats.onHandled(route, clock.monotonicNanos() - startNanos);
+        }
+    }
+
+    private TextContent respond(
+            Access access,
+            RouteTable.Match match,
+            URI target,
+            RequestBody body,
+            ExchangeMemory memory,
+            boolean acceptsNewFields) {
         var query = parseQuery(Objects.requireNonNullElse(target.getRawQuery(), ""));
-        boolean isRead = match.route().method().equals("GET");
+        var method = match.route().method();
+        boolean isRead = method.equals("GET");
         var request =
                 new Request(
                         // Serializers look up and register with POST. An old maximum is wrong.

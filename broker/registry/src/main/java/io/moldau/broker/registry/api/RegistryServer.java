@@ -89,15 +89,13 @@ public final class RegistryServer implements HttpService {
                     accept.contains("application/json") && !accept.contains(CONTENT_TYPE)
                             ? "application/json"
                             : CONTENT_TYPE;
-            return reply(200, type, HttpBody.of(handle(exchange, authenticate(exchange))));
-        } catch (ApiException rejection) {
-            int status = rejection.status();
+            var body = HttpBody.of(handle(exchange));
+            return reply(body.length() == 0 ? 204 : 200, type, body);
+        } catch (ApiException | RegistryException rejection) {
             return reply(
                     new RegistryException(
-                            status == 401 || status == 403 ? status * 100 + 1 : status,
+                            RequestStats.codeOf(rejection),
                             String.valueOf(rejection.getMessage())));
-        } catch (RegistryException rejection) {
-            return reply(rejection);
         }
     }
 
@@ -105,7 +103,9 @@ public final class RegistryServer implements HttpService {
     /// rejects: this port has no session cookie.
     private ApiCall authenticate(HttpExchange exchange) {
         RequestHead.check(exchange);
-        if (!hosts.acceptsRequest(exchange, false)) {
+        // A web page that rebinds its name has neither a login nor the node's certificate.
+        boolean isOpen = exchange.tls() == null && !authenticator.isLoginRequired();
+        if (isOpen && !hosts.acceptsRegistryRequest(exchange)) {
             throw new RegistryException(40301, AllowedHosts.REJECTION.strip());
         }
         var peer = HttpPeer.of(exchange);
@@ -113,7 +113,28 @@ public final class RegistryServer implements HttpService {
         return calls.apply(authenticator.authenticate(peer, false));
     }
 
-    private TextContent handle(HttpExchange exchange, ApiCall call) throws IOException {
+    private TextContent handle(HttpExchange exchange) throws IOException {
+        ApiCall call;
+        RequestBody body;
+        try {
+            call = authenticate(exchange);
+            body = bodyOf(exchange, call);
+        } catch (RuntimeException rejection) {
+            api.stats().onFailed(RequestStats.NO_ROUTE, rejection);
+            throw rejection;
+        }
+        boolean acceptsNewFields =
+                Boolean.parseBoolean(exchange.headers().get("Confluent-Accept-Unknown-Properties"));
+        return api.respond(
+                new Access(call),
+                exchange.method(),
+                exchange.target(),
+                body,
+                exchange.memory(),
+                acceptsNewFields);
+    }
+
+    private static RequestBody bodyOf(HttpExchange exchange, ApiCall call) throws IOException {
         var memory = exchange.memory();
         // A request keeps its body while it waits for a check, which must not delay a lookup.
         var path = exchange.target().getRawPath();
@@ -125,15 +146,7 @@ public final class RegistryServer implements HttpService {
             throw RegistryError.SCHEMA_TOO_LARGE.with(
                     "The body must not exceed %s bytes.".formatted(BODY_BYTES_MAX));
         }
-        boolean acceptsNewFields =
-                Boolean.parseBoolean(exchange.headers().get("Confluent-Accept-Unknown-Properties"));
-        return api.respond(
-                new Access(call),
-                exchange.method(),
-                exchange.target(),
-                RequestBody.of(body, memory),
-                memory,
-                acceptsNewFields);
+        return RequestBody.of(body, memory);
     }
 
     @Override

@@ -4,20 +4,29 @@ import io.moldau.broker.admin.route.PathTemplate;
 import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.env.BuildInfo;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// The routes of Confluent's API: those that are served, and those that are rejected by name.
 @NullMarked
 final class RouteTable {
     /// @param handler returns JSON values, or a string that is the body itself
-    record Route(String method, String path, Function<Request, Object> handler, boolean isServed) {}
+    record Route(
+            String method,
+            String path,
+            Function<Request, Object> handler,
+            boolean isServed,
+            String name,
+            List<String> segments) {
+        Route(String method, String path, Function<Request, Object> handler, boolean isServed) {
+            this(method, path, handler, isServed, method + " " + path, segmentsOf(path));
+        }
+    }
 
     record Match(Route route, Map<String, String> parameters) {}
 
@@ -99,18 +108,19 @@ final class RouteTable {
     }
 
     /// Ignores empty segments, which a URL with a final slash causes.
+    private static List<String> segmentsOf(String rawPath) {
+        return PathTemplate.segments(rawPath).stream().filter(each -> !each.isEmpty()).toList();
+    }
+
     Match find(String method, String rawPath) {
-        var path =
-                "/"
-                        + Stream.of(rawPath.split("/"))
-                                .filter(segment -> !segment.isEmpty())
-                                .collect(Collectors.joining("/"));
+        var path = segmentsOf(rawPath);
         var others = new TreeSet<String>();
         for (var route : routes) {
-            if (route.method().equals("*") && (path + "/").startsWith(route.path() + "/")) {
+            if (route.method().equals("*")
+                    && Collections.indexOfSubList(path, route.segments()) == 0) {
                 return new Match(route, Map.of());
             }
-            var parameters = PathTemplate.match(route.path(), path);
+            var parameters = PathTemplate.match(route.segments(), path);
             if (parameters.isPresent()
                     && route.method().equals(method.equals("HEAD") ? "GET" : method)) {
                 return new Match(route, parameters.get());

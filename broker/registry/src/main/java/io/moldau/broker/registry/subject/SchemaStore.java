@@ -134,6 +134,11 @@ public final class SchemaStore {
         return shared.checks().run(client, work);
     }
 
+    /// Returns the number of requests on this node that wait to parse or check.
+    public int waiters() {
+        return shared.lookups().waiters() + shared.checks().waiters();
+    }
+
     /// Runs `attempt`, which may call [#submit], until its state is not stale.
     <T> T changing(String subject, Function<SchemasImage, T> attempt) {
         long endNanos = clock.monotonicNanos() + CHANGE_TIMEOUT.toNanos();
