@@ -12,6 +12,7 @@ import io.moldau.broker.records.value.CodecException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -22,17 +23,25 @@ final class ProtoFiles {
     private ProtoFiles() {}
 
     static FileDescriptor link(SchemaSource source) {
-        return link(source.text(), source.references()::get);
+        return link(source.text(), source.references()::get, source.references().keySet());
     }
 
     /// @param imports returns the text of an import, or null
     static FileDescriptor link(String text, Function<String, @Nullable String> imports) {
+        return link(text, imports, Set.of());
+    }
+
+    private static FileDescriptor link(
+            String text, Function<String, @Nullable String> imports, Set<String> references) {
+        var limits = new ProtoLimits();
         return link(
-                () -> parse("schema.proto", text),
+                () -> parse("schema.proto", text, limits),
                 name -> {
                     var imported = imports.apply(name);
-                    return imported == null ? null : parse(name, imported);
-                });
+                    return imported == null ? null : parse(name, imported, limits);
+                },
+                references,
+                limits);
     }
 
     /// Links the file of a descriptor set that no other one imports.
@@ -62,7 +71,7 @@ final class ProtoFiles {
             throw new CodecException(
                     "The descriptor set has several files. Select a message type by its full name.");
         }
-        return link(candidates::getFirst, byName::get);
+        return link(candidates::getFirst, byName::get, Set.of(), new ProtoLimits());
     }
 
     private static boolean defines(FileDescriptorProto file, String messageName) {
@@ -74,9 +83,9 @@ final class ProtoFiles {
     }
 
     /// A registry may return the descriptor in Base64, as some clients register it.
-    private static FileDescriptorProto parse(String name, String text) {
+    private static FileDescriptorProto parse(String name, String text, ProtoLimits limits) {
         if (ProtoLinker.isText(text)) {
-            return ProtoText.parse(name, text);
+            return ProtoText.convert(name, ProtoSource.parse(name, text, limits).element());
         }
         try {
             return FileDescriptorProto.parseFrom(Bytes.fromBase64(text)).toBuilder()
@@ -89,13 +98,21 @@ final class ProtoFiles {
 
     private static FileDescriptor link(
             Supplier<FileDescriptorProto> root,
-            Function<String, @Nullable FileDescriptorProto> imports) {
+            Function<String, @Nullable FileDescriptorProto> imports,
+            Set<String> references,
+            ProtoLimits limits) {
         var linker =
-                new ProtoLinker(name -> {
-                    var builtIn = ProtoLinker.builtInText(name);
-                    var file = builtIn == null ? imports.apply(name) : parse(name, builtIn);
-                    return file == null ? null : typesOf(file);
-                });
+                new ProtoLinker(
+                        name -> {
+                            var builtIn = ProtoLinker.builtInText(name);
+                            var file =
+                                    builtIn == null
+                                            ? imports.apply(name)
+                                            : parse(name, builtIn, limits);
+                            return file == null ? null : typesOf(file);
+                        },
+                        references,
+                        limits);
         try {
             return linker.link(typesOf(root.get()));
         } catch (DescriptorValidationException | RuntimeException | StackOverflowError invalid) {

@@ -6,33 +6,31 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.squareup.wire.Syntax;
 import com.squareup.wire.schema.Field;
-import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.EnumElement;
 import com.squareup.wire.schema.internal.parser.FieldElement;
 import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
-import com.squareup.wire.schema.internal.parser.ProtoParser;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/// Converts the text of a `.proto` file into a descriptor, without services, extensions and the
-/// options that do not affect the encoding. `protobuf-java` has no parser, and resolves the names.
+/// Converts the syntax tree of a `.proto` file into a descriptor, without services, extensions and
+/// the options that do not affect the encoding. `protobuf-java` has no parser.
 public record ProtoText(boolean isProto3) {
     private static final Pattern SCALAR =
             Pattern.compile("double|float|bool|string|bytes|([us]?int|s?fixed)(32|64)");
     private static final Pattern MAP = Pattern.compile("map<\\s*(\\w+)\\s*,\\s*([\\w.]+)\\s*>");
 
-    static FileDescriptorProto parse(String name, String text) {
-        return convert(name, ProtoParser.Companion.parse(Location.get(name), text));
-    }
-
     /// The fields of a message precede those of its oneofs.
     public static FileDescriptorProto convert(String name, ProtoFileElement parsed) {
-        var converter = new ProtoText(parsed.getSyntax() == Syntax.PROTO_3);
+        var edition = ProtoEditions.editionOf(parsed.getOptions());
+        var converter = new ProtoText(edition.isEmpty() && parsed.getSyntax() == Syntax.PROTO_3);
         var file =
                 FileDescriptorProto.newBuilder()
                         .setName(name)
                         .setSyntax(converter.isProto3 ? "proto3" : "proto2");
+        edition.ifPresent(each -> file.setSyntax("editions").setEdition(each));
+        ProtoEditions.readFeatures(
+                parsed.getOptions(), features -> file.getOptionsBuilder().setFeatures(features));
         if (parsed.getPackageName() != null) {
             file.setPackage(parsed.getPackageName());
         }
@@ -52,6 +50,8 @@ public record ProtoText(boolean isProto3) {
 
     private static EnumDescriptorProto enumeration(EnumElement element) {
         var type = EnumDescriptorProto.newBuilder().setName(element.getName());
+        ProtoEditions.readFeatures(
+                element.getOptions(), features -> type.getOptionsBuilder().setFeatures(features));
         element.getConstants()
                 .forEach(constant ->
                         type.addValueBuilder()
@@ -61,10 +61,6 @@ public record ProtoText(boolean isProto3) {
     }
 
     private DescriptorProto message(MessageElement element) {
-        if (!element.getGroups().isEmpty()
-                || element.getOneOfs().stream().anyMatch(oneOf -> !oneOf.getGroups().isEmpty())) {
-            throw new IllegalArgumentException("groups are not supported in a .proto file");
-        }
         var type = DescriptorProto.newBuilder().setName(element.getName());
         if (element.getOptions().stream()
                 .anyMatch(option ->
@@ -72,6 +68,8 @@ public record ProtoText(boolean isProto3) {
                                 && option.getValue().toString().equals("true"))) {
             type.getOptionsBuilder().setMapEntry(true);
         }
+        ProtoEditions.readFeatures(
+                element.getOptions(), features -> type.getOptionsBuilder().setFeatures(features));
         // The declared types precede those of maps, so that their indexes are those of the text.
         for (var nested : element.getNestedTypes()) {
             if (nested instanceof MessageElement message) {
@@ -85,7 +83,10 @@ public record ProtoText(boolean isProto3) {
             oneOf.getFields()
                     .forEach(
                             field -> addField(type, field).setOneofIndex(type.getOneofDeclCount()));
-            type.addOneofDeclBuilder().setName(oneOf.getName());
+            var declared = type.addOneofDeclBuilder().setName(oneOf.getName());
+            ProtoEditions.readFeatures(
+                    oneOf.getOptions(),
+                    features -> declared.getOptionsBuilder().setFeatures(features));
         }
         // An optional field of proto3 is a oneof of its own, and these must come last.
         for (var field : type.getFieldBuilderList()) {
@@ -107,6 +108,12 @@ public record ProtoText(boolean isProto3) {
             entry.getOptionsBuilder().setMapEntry(true);
             addField(entry, "key", 1, map.group(1));
             addField(entry, "value", 2, map.group(2));
+            ProtoEditions.readFeatures(
+                    element.getOptions(),
+                    features ->
+                            entry.getFieldBuilderList()
+                                    .forEach(each ->
+                                            each.getOptionsBuilder().setFeatures(features)));
         }
         var field = addField(type, element.getName(), element.getTag(), typeName);
         if (map.matches() || element.getLabel() == Field.Label.REPEATED) {
@@ -121,6 +128,8 @@ public record ProtoText(boolean isProto3) {
                 field.getOptionsBuilder().setPacked(option.getValue().toString().equals("true"));
             }
         }
+        ProtoEditions.readFeatures(
+                element.getOptions(), features -> field.getOptionsBuilder().setFeatures(features));
         if (element.getJsonName() != null) {
             field.setJsonName(element.getJsonName());
         }

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ final class ProtobufLayout {
     private Field[] fields = {};
     private final List<String> requiredNames = new ArrayList<>();
     private @Nullable ProtobufLayout[] nested = {};
+    private @Nullable ProtobufLayout[] declared = {};
 
     private ProtobufLayout(String name) {
         this.name = name;
@@ -78,12 +80,11 @@ final class ProtobufLayout {
                         .map(field -> add(field, layoutOf))
                         .toArray(Field[]::new);
         numbers = Arrays.stream(fields).mapToInt(Field::number).toArray();
-        var selectable = ProtobufSchema.nestedByIndex(type);
-        nested = new ProtobufLayout[selectable.size()];
-        for (int i = 0; i < nested.length; i++) {
-            var each = selectable.get(i);
-            nested[i] = each == null ? null : layoutOf.apply(each);
+        nested = new ProtobufLayout[type.getNestedTypes().size()];
+        for (var each : type.getNestedTypes()) {
+            nested[each.getIndex()] = ProtobufSchema.isMap(each) ? null : layoutOf.apply(each);
         }
+        declared = Arrays.stream(nested).filter(Objects::nonNull).toArray(ProtobufLayout[]::new);
     }
 
     private Field add(FieldDescriptor field, Function<Descriptor, ProtobufLayout> layoutOf) {
@@ -114,9 +115,12 @@ final class ProtobufLayout {
         return name;
     }
 
-    /// Returns the type that each message index selects, or null.
-    @Nullable ProtobufLayout[] nested() {
-        return nested;
+    /// Returns the type that a message index selects, or null.
+    ///
+    /// @param countsMaps whether the types of maps have an index
+    @Nullable ProtobufLayout nested(long index, boolean countsMaps) {
+        var types = countsMaps ? nested : declared;
+        return index < types.length ? types[(int) index] : null;
     }
 
     @Nullable Field field(int number) {

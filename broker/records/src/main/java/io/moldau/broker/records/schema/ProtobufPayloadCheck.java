@@ -61,11 +61,19 @@ final class ProtobufPayloadCheck implements PayloadCheck {
     /// Selects the same type as [ProtobufSchema#readType].
     private ProtobufLayout readType(PayloadCursor in) {
         long count = readIndex(in);
-        var type = select(topLevel, count == 0 ? 0 : readIndex(in));
-        for (long i = 1; i < count; i++) {
-            type = select(type.nested(), readIndex(in));
+        long first = count == 0 ? 0 : readIndex(in);
+        var type = first < topLevel.length ? topLevel[(int) first] : null;
+        var withoutMaps = type;
+        for (long i = 1; i < count && (type != null || withoutMaps != null); i++) {
+            long index = readIndex(in);
+            type = type == null ? null : type.nested(index, true);
+            withoutMaps = withoutMaps == null ? null : withoutMaps.nested(index, false);
         }
-        return type;
+        var selected = type != null ? type : withoutMaps;
+        if (selected == null) {
+            throw noType();
+        }
+        return selected;
     }
 
     private static long readIndex(PayloadCursor in) {
@@ -79,14 +87,6 @@ final class ProtobufPayloadCheck implements PayloadCheck {
             throw noType();
         }
         return index;
-    }
-
-    private static ProtobufLayout select(@Nullable ProtobufLayout[] types, long index) {
-        var type = index < types.length ? types[(int) index] : null;
-        if (type == null) {
-            throw noType();
-        }
-        return type;
     }
 
     private static InvalidPayload noType() {

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.internals.ByteUtils;
@@ -21,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// The message types of a `.proto` file.
 ///
 /// The wire format selects one by its path of indexes, from the top level through the nested types:
-/// a count and the indexes, as zigzag varints. A count of 0 means the first type of the file.
+/// a count and the indexes, as zigzag varints. A count of 0 means the first type of the file. Some
+/// serializers do not count the types that the compiler generates for maps. If a path selects such
+/// a type, or none, all of its indexes are read in their way.
 record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema {
     static final String NO_TYPE =
             "The message indexes after the schema id select no type of the Protobuf schema.";
@@ -30,7 +31,8 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
         return of(ProtoFiles.link(source));
     }
 
-    static Schema of(FileDescriptor file) {
+    static Schema of(FileDescriptor linked) {
+        var file = ProtoLinker.withMessages(linked);
         return new ProtobufSchema(
                 file, TypeRegistry.newBuilder().add(file.getMessageTypes()).build());
     }
@@ -45,11 +47,15 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
         try {
             int count = ByteUtils.readVarint(afterId);
             var type = file.getMessageTypes().get(count == 0 ? 0 : ByteUtils.readVarint(afterId));
-            for (int i = 1; i < count && type != null; i++) {
-                type = nestedByIndex(type).get(ByteUtils.readVarint(afterId));
+            var withoutMaps = type;
+            for (int i = 1; i < count && (type != null || withoutMaps != null); i++) {
+                int index = ByteUtils.readVarint(afterId);
+                type = type == null ? null : select(type.getNestedTypes(), index);
+                withoutMaps = withoutMaps == null ? null : select(declared(withoutMaps), index);
             }
-            if (count >= 0 && type != null) {
-                return new MessageCodec(type, types);
+            var selected = type != null ? type : withoutMaps;
+            if (count >= 0 && selected != null) {
+                return new MessageCodec(selected, types);
             }
         } catch (IndexOutOfBoundsException
                 | BufferUnderflowException
@@ -59,19 +65,16 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
         throw new CodecException(NO_TYPE);
     }
 
-    /// Returns the nested type that each index selects, or null. Some serializers do not count the
-    /// types that the compiler generates for maps.
-    static List<@Nullable Descriptor> nestedByIndex(Descriptor parent) {
-        var types = new ArrayList<@Nullable Descriptor>(parent.getNestedTypes());
-        var declared = new ArrayList<>(parent.getNestedTypes());
-        declared.removeIf(each -> each.getOptions().getMapEntry());
-        for (var type : parent.getNestedTypes()) {
-            int index = type.getIndex();
-            if (type.getOptions().getMapEntry()) {
-                types.set(index, index < declared.size() ? declared.get(index) : null);
-            }
-        }
-        return types;
+    private static @Nullable Descriptor select(List<Descriptor> types, int index) {
+        return index < types.size() && !isMap(types.get(index)) ? types.get(index) : null;
+    }
+
+    private static List<Descriptor> declared(Descriptor parent) {
+        return parent.getNestedTypes().stream().filter(type -> !isMap(type)).toList();
+    }
+
+    static boolean isMap(Descriptor type) {
+        return type.getOptions().getMapEntry();
     }
 
     @Override
@@ -122,7 +125,7 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
     }
 
     private static Stream<Descriptor> withNested(Descriptor type) {
-        return type.getOptions().getMapEntry()
+        return isMap(type)
                 ? Stream.empty()
                 : Stream.concat(
                         Stream.of(type),

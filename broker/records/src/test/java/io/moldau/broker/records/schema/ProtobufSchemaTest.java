@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProtobufSchemaTest {
     private static final String CUSTOMER =
@@ -86,6 +88,68 @@ class ProtobufSchemaTest {
                 .isEqualTo("{\"count\":-2}");
         assertThatThrownBy(() -> schema().readType(ByteBuffer.wrap(new byte[] {2, 8})))
                 .hasMessageContaining("select no type");
+    }
+
+    /// Both decoding and the check of a payload use the type.
+    private static void assertSelects(Schema schema, String name, byte... selector) {
+        assertThat(schema.readType(ByteBuffer.wrap(selector)).name()).isEqualTo(name);
+        assertThat(schema.compileCheck().typeName(ByteBuffer.wrap(selector))).isEqualTo(name);
+    }
+
+    @Test
+    void aPathThatSkipsOneMapSkipsAll() {
+        var map = "message E { option map_entry = true; string key = 1; string value = 2; }";
+        var schema =
+                parse(
+                        "syntax = 'proto3'; message A { %s message B { %1$s message X {} message Y {} } }"
+                                .formatted(map),
+                        Map.of());
+
+        assertSelects(schema, "A.B.X", new byte[] {6, 0, 2, 2});
+        assertSelects(schema, "A.B.Y", new byte[] {6, 0, 0, 2});
+    }
+
+    @Test
+    void aFileWithOnlyAPublicImportHasTheImportedMessages() {
+        var schema = parse("import public 'a.proto';", Map.of("a.proto", CUSTOMER));
+
+        assertSelects(schema, "shop.Customer", new byte[] {0});
+    }
+
+    @Test
+    void aBuiltInTypeNeedsNoImport() {
+        var schema =
+                parse(
+                        "syntax = 'proto3'; message M { google.protobuf.Timestamp at = 1; }",
+                        Map.of());
+
+        assertThat(decode(schema.type(null), "0a020801"))
+                .isEqualTo("{\"at\":\"1970-01-01T00:00:01Z\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    edition = '2023'; message M { int32 a = 1; repeated int32 b = 2; }                                                | {"a":0,"b":[1,2]}  | 080012020102
+                    edition = '2023'; option features.field_presence = IMPLICIT; message M { int32 a = 1; }                           | {"a":0}            | ``
+                    edition = '2024'; export message M { repeated int32 b = 2 [features.repeated_field_encoding = EXPANDED]; }        | {"b":[1,2]}        | 10011002
+                    edition = '2023'; enum E { Z = 0; } message M { E e = 1; }                                                        | {"e":7}            | 0807
+                    edition = '2023'; option features.message_encoding = DELIMITED; message M { M m = 1; map<bool, M> n = 2; }        | {"m":{"n":{"true":{"n":{}}}},"n":{}} | 0b1204080112000c
+                    message M { optional M m = 1 [features = {message_encoding: DELIMITED}]; }                                        | {"m":{}}           | 0b0c
+                    message M { repeated group G = 1 { required int32 a = 2; } }                                                      | {"g":[{"a":3}]}    | 0b10030c
+                    """)
+    void featuresAndGroupsDecideTheEncoding(String text, String json, String hex) {
+        var schema = parse(text, Map.of());
+        var type = schema.type("M");
+        var bytes = type.encode(JsonValues.parse(json));
+
+        assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
+        assertThat(decode(type, hex)).isEqualTo(json);
+        assertThat(schema.compileCheck().check(ByteBuffer.allocate(1), ByteBuffer.wrap(bytes)))
+                .isNull();
     }
 
     @Test

@@ -42,15 +42,23 @@ public interface ParsedSchema {
 
     SchemaType type();
 
-    /// Returns the text that is stored. It is equal for spellings that differ in white space,
-    /// comments or the way in which they name a type.
+    /// Returns the text from which the digest is calculated. It is equal for spellings that differ
+    /// in white space, comments or the way in which they name a type.
     String canonicalText();
 
     /// Returns a text that also ignores the order of declarations where it has no meaning.
     String normalizedText();
 
-    /// Returns the text that a client's records follow if the client asks for normalization.
-    default String textOfNormalizingClient() {
+    /// Returns the text that the records of the client that sent this schema follow.
+    ///
+    /// @param normalizes whether the request itself asks for normalization. A client does not know
+    ///   the setting of the subject.
+    default String textOfClient(ClientLibrary client, boolean normalizes) {
+        return canonicalText();
+    }
+
+    /// Returns the text to store if the schema is new. Its canonical text is that of this schema.
+    default String storedText(ClientLibrary client) {
         return canonicalText();
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.registry.subject;
 import static io.moldau.broker.records.value.CodecException.quote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.metadata.schema.SchemasImage;
@@ -38,11 +39,11 @@ record Candidate(StoredSchema schema, ParsedSchema parsed, List<Integer> referen
                 References.parse(request.type(), request.text(), references, registry, deadline);
         if (request.normalizes()
                 && request.id() == null
-                && !parsed.textOfNormalizingClient().equals(parsed.canonicalText())) {
+                && !parsed.textOfClient(ClientLibrary.OTHER, true).equals(parsed.canonicalText())) {
             parsed =
                     References.parse(
                             request.type(),
-                            parsed.textOfNormalizingClient(),
+                            parsed.textOfClient(ClientLibrary.OTHER, true),
                             references,
                             registry,
                             deadline);

@@ -40,8 +40,10 @@ public final class SchemaFormats {
     /// Returns false if a stored schema of the same type, whose digests differ, cannot have the
     /// fingerprint of `schema`. This takes much less time than parsing it with its references.
     public static boolean mayEqual(ParsedSchema schema, String storedText, Deadline deadline) {
-        return schema instanceof ParsedAvroSchema avro
-                ? avro.mayEqual(storedText, deadline)
-                : schema.type() != SchemaType.JSON;
+        return switch (schema) {
+            case ParsedAvroSchema avro -> avro.mayEqual(storedText, deadline);
+            case ParsedProtobufSchema protobuf -> protobuf.mayEqual(storedText, deadline);
+            default -> false;
+        };
     }
 }

@@ -146,7 +146,8 @@ class ParsedSchemaTest {
                 .isOne();
         assertThat(compiled.canonicalText()).isNotEqualTo(written.canonicalText());
         assertThat(compiled.normalizedText()).isNotEqualTo(written.normalizedText());
-        assertThat(compiled.textOfNormalizingClient()).isEqualTo(written.canonicalText());
+        assertThat(compiled.textOfClient(ClientLibrary.JAVA, true))
+                .isEqualTo(written.canonicalText());
     }
 
     @ParameterizedTest
@@ -162,8 +163,8 @@ class ParsedSchemaTest {
                     AVRO     | {'type':'record','name':'R','fields':[{'name':'a','type':'R','default':{}}]}   | not a value of its type
                     PROTOBUF | syntax = 'proto3'; import '/etc/b.proto'; message A { B b = 1; }               | needs references for the imports
                     PROTOBUF | syntax = 'proto3'; message A { B b = 1; }                                      | is not defined
-                    PROTOBUF | edition = '2023';                                                              | dition
-                    PROTOBUF | message A { optional group G = 1 {} }                                          | groups are not supported
+                    PROTOBUF | edition = '1999';                                                              | only 2023 and 2024
+                    PROTOBUF | syntax = 'proto3'; message A { oneof o { map<int32, A> m = 1; } }              | has a map
                     PROTOBUF | hello                                                                          | neither a .proto file
                     JSON     | {'$ref':'http://127.0.0.1:1/a.json'}                                           | Nothing is fetched
                     JSON     | {'type':'text'}                                                                | keyword type

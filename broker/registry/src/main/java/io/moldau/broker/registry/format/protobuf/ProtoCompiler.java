@@ -8,12 +8,17 @@ import com.google.protobuf.Descriptors.DescriptorValidationException;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.squareup.wire.schema.Location;
-import com.squareup.wire.schema.internal.parser.ProtoParser;
+import com.squareup.wire.schema.internal.parser.MessageElement;
+import com.squareup.wire.schema.internal.parser.ProtoFileElement;
+import com.squareup.wire.schema.internal.parser.TypeElement;
+import io.moldau.broker.records.schema.ProtoLimits;
 import io.moldau.broker.records.schema.ProtoLinker;
+import io.moldau.broker.records.schema.ProtoSource;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.InvalidSchemaException;
+import io.moldau.broker.registry.format.protobuf.ProtoPrinter.Style;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -23,19 +28,48 @@ import org.jspecify.annotations.Nullable;
 /// its references or are built in.
 @NullMarked
 final class ProtoCompiler {
-    private static final String ROOT = "default";
+    /// The name that Confluent's Java client also gives to a file.
+    static final String ROOT = "default";
 
-    record Compiled(FileDescriptor file, boolean hasAllOptions) {}
+    /// For the objects that one byte of a descriptor can become.
+    private static final int DESCRIPTOR_BYTE_BYTES = 80;
 
-    private record Declared(FileDescriptorProto file, boolean hasAllOptions) {}
+    /// For the canonical text, and for another one while it is printed.
+    private static final int PRINTED_CHAR_BYTES = 8;
 
-    private final ProtoLinker linker = new ProtoLinker(this::imported);
+    private final ProtoLimits limits;
+    private final ProtoLinker linker;
     private final Map<String, String> references;
-    private final Deadline deadline;
 
     ProtoCompiler(Map<String, String> references, Deadline deadline) {
         this.references = references;
-        this.deadline = deadline;
+        this.limits =
+                new ProtoLimits(
+                        bytes -> passOn(() -> deadline.hold(bytes)),
+                        steps -> passOn(() -> deadline.step(steps)));
+        this.linker = new ProtoLinker(this::imported, references.keySet(), limits);
+    }
+
+    /// Carries the exception with which a deadline ends the work, and which says nothing about the
+    /// schema.
+    static final class Stopped extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        final RuntimeException reason;
+
+        private Stopped(RuntimeException reason) {
+            super(null, null, false, false);
+            this.reason = reason;
+        }
+    }
+
+    @SuppressWarnings("CatchingUnchecked") // The owner of the deadline chooses the exception.
+    private static void passOn(Runnable count) {
+        try {
+            count.run();
+        } catch (RuntimeException reason) {
+            throw new Stopped(reason);
+        }
     }
 
     /// Returns the imports that were not found.
@@ -43,52 +77,94 @@ final class ProtoCompiler {
         return linker.missing();
     }
 
-    Compiled compile(String text) throws DescriptorValidationException {
-        var declared = declare(ROOT, text);
-        return new Compiled(linker.link(declared.file()), declared.hasAllOptions());
+    CompiledFile compile(String text) throws DescriptorValidationException {
+        var source = ProtoSource.parse(ROOT, text, limits);
+        var options = new ProtoOptions(ProtoExtensions.of(definingOptions(source), limits), limits);
+        var declared = new ProtoDeclarations(options).convert(ROOT, source.element());
+        var file = linker.link(declared);
+        return new CompiledFile(
+                file,
+                ProtoExtensions.of(file, limits).registry(),
+                declared.getDependencyCount(),
+                source.hasComments(),
+                source.hasGroups() || (!options.hasAll() && !declared.hasEdition()));
     }
 
-    private @Nullable FileDescriptorProto imported(String name)
+    String printCanonical(CompiledFile file) {
+        var printed = file.print(Style.CANONICAL);
+        limits.hold((long) PRINTED_CHAR_BYTES * printed.length());
+        limits.step(printed.length());
+        return printed;
+    }
+
+    /// Returns whether a canonical text is printed as itself.
+    boolean isStable(String printed) throws DescriptorValidationException {
+        long held = limits.held();
+        boolean isStable = printCanonical(compile(printed)).equals(printed);
+        limits.releaseTo(held);
+        return isStable;
+    }
+
+    /// An option may be defined in the file itself, which is then linked twice.
+    private FileDescriptor definingOptions(ProtoSource source)
             throws DescriptorValidationException {
+        var element = source.element();
+        return linker.link(
+                declaresExtensions(element)
+                        ? new ProtoDeclarations(null).convert(ROOT, element)
+                        : FileDescriptorProto.newBuilder()
+                                .addAllDependency(element.getImports())
+                                .addAllDependency(element.getWeakImports())
+                                .addAllDependency(element.getPublicImports())
+                                .build());
+    }
+
+    private static boolean declaresExtensions(ProtoFileElement file) {
+        return !file.getExtendDeclarations().isEmpty() || declaresExtensions(file.getTypes());
+    }
+
+    private static boolean declaresExtensions(List<TypeElement> types) {
+        return types.stream()
+                .anyMatch(type ->
+                        type instanceof MessageElement message
+                                && (!message.getExtendDeclarations().isEmpty()
+                                        || declaresExtensions(message.getNestedTypes())));
+    }
+
+    /// Of the options of an import, only those that affect the encoding count.
+    private @Nullable FileDescriptorProto imported(String name) {
         var text =
                 references.containsKey(name) ? references.get(name) : ProtoLinker.builtInText(name);
-        return text == null ? null : declare(name, text).file();
+        return text == null
+                ? null
+                : new ProtoDeclarations(null)
+                        .convert(name, ProtoSource.parse(name, text, limits).element());
     }
 
-    private Declared declare(String name, String text) throws DescriptorValidationException {
-        deadline.check();
-        var element =
-                ProtoParser.Companion.parse(Location.get(name), ProtoLimits.withoutComments(text));
-        // An option may be defined in the file itself, so the options follow in a second pass.
-        var options = new ProtoOptions(link(new ProtoDeclarations(null).convert(name, element)));
-        var file = new ProtoDeclarations(options).convert(name, element);
-        return new Declared(file, options.hasAll());
-    }
+    /// @param name of the file, as the client has set it
+    record Described(String name, String text) {}
 
     /// Prints a descriptor, so that both forms meet the same rules.
-    String toText(String text) throws DescriptorValidationException {
-        if (ProtoLinker.isText(text)) {
-            return text;
-        }
-        FileDescriptorProto file;
+    Described describe(String base64) throws DescriptorValidationException {
+        long held = limits.held();
+        limits.hold(DESCRIPTOR_BYTE_BYTES * (base64.length() * 3L / 4));
+        FileDescriptorProto proto;
         try {
-            file = FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text.strip()));
+            proto = FileDescriptorProto.parseFrom(Base64.getDecoder().decode(base64.strip()));
         } catch (InvalidProtocolBufferException | IllegalArgumentException _) {
             throw new InvalidSchemaException(
                     "The text is neither a .proto file nor a descriptor in Base64.");
         }
-        if (file.hasEdition()) {
-            throw new InvalidSchemaException(
-                    "Editions of Protobuf are not supported. Use proto2 or proto3.");
-        }
-        var described = link(file.toBuilder().setName(ROOT).build());
-        return new ProtoPrinter(ProtoOptions.extensionsOf(described), ProtoPrinter.Style.CANONICAL)
-                .print(described);
-    }
-
-    private FileDescriptor link(FileDescriptorProto file) throws DescriptorValidationException {
-        ProtoLimits.checkNames(file);
-        return linker.link(file);
+        var file = linker.link(proto.toBuilder().setName(ROOT).build());
+        var extensions = ProtoExtensions.of(file, limits);
+        var text =
+                new ProtoPrinter(
+                                new ProtoOptionPrinter(
+                                        extensions.registry(), extensions::beforeParse),
+                                Style.CANONICAL)
+                        .print(file, proto.getDependencyCount());
+        limits.releaseTo(held);
+        return new Described(proto.getName(), text);
     }
 
     /// Returns the descriptor as the compiler writes it: with the kinds and full names of all
@@ -120,6 +196,13 @@ final class ProtoCompiler {
 
     private static void resolve(FieldDescriptor field, FieldDescriptorProto.Builder proto) {
         proto.setType(field.getType().toProto()).setJsonName(field.getJsonName());
+        if (field.getType() == FieldDescriptor.Type.GROUP) {
+            if (field.getFile().toProto().hasEdition()) {
+                proto.setType(FieldDescriptorProto.Type.TYPE_MESSAGE);
+            } else {
+                proto.getOptionsBuilder().clearFeatures();
+            }
+        }
         if (proto.hasTypeName()) {
             proto.setTypeName(ProtoPrinter.typeOf(field));
         }

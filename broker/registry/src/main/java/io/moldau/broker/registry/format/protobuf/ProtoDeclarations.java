@@ -15,6 +15,8 @@ import com.squareup.wire.schema.internal.parser.MessageElement;
 import com.squareup.wire.schema.internal.parser.OptionElement;
 import com.squareup.wire.schema.internal.parser.ProtoFileElement;
 import com.squareup.wire.schema.internal.parser.TypeElement;
+import io.moldau.broker.records.schema.ProtoEditions;
+import io.moldau.broker.records.schema.ProtoNames;
 import io.moldau.broker.records.schema.ProtoText;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,11 +36,14 @@ import org.jspecify.annotations.Nullable;
 record ProtoDeclarations(@Nullable ProtoOptions options) {
     FileDescriptorProto convert(String name, ProtoFileElement element) {
         var file = ProtoText.convert(name, element).toBuilder();
-        var scope = file.getPackage();
+        var scope = ProtoNames.scopeOf(file.getPackage());
         for (int i = 0; i < element.getWeakImports().size(); i++) {
             file.addWeakDependency(element.getImports().size() + i);
         }
-        addOptions(element.getOptions(), scope, file::getOptionsBuilder);
+        addOptions(
+                without(ProtoEditions.EDITION, element.getOptions()),
+                scope,
+                file::getOptionsBuilder);
         completeTypes(
                 element.getTypes(), scope, file::getMessageTypeBuilder, file::getEnumTypeBuilder);
         file.addAllExtension(extensions(element.getExtendDeclarations(), scope));
@@ -76,7 +81,11 @@ record ProtoDeclarations(@Nullable ProtoOptions options) {
     }
 
     private void complete(MessageElement message, String scope, DescriptorProto.Builder proto) {
-        addOptions(message.getOptions(), scope, proto::getOptionsBuilder);
+        ProtoEditions.visibilityOf(message.getOptions()).ifPresent(proto::setVisibility);
+        addOptions(
+                without(ProtoEditions.VISIBILITY, message.getOptions()),
+                scope,
+                proto::getOptionsBuilder);
         completeTypes(
                 message.getNestedTypes(),
                 scope,
@@ -120,7 +129,11 @@ record ProtoDeclarations(@Nullable ProtoOptions options) {
     }
 
     private void complete(EnumElement element, String scope, EnumDescriptorProto.Builder proto) {
-        addOptions(element.getOptions(), scope, proto::getOptionsBuilder);
+        ProtoEditions.visibilityOf(element.getOptions()).ifPresent(proto::setVisibility);
+        addOptions(
+                without(ProtoEditions.VISIBILITY, element.getOptions()),
+                scope,
+                proto::getOptionsBuilder);
         for (int i = 0; i < proto.getValueCount(); i++) {
             addOptions(
                     element.getConstants().get(i).getOptions(),
@@ -171,8 +184,15 @@ record ProtoDeclarations(@Nullable ProtoOptions options) {
 
     private void addOptions(
             List<OptionElement> elements, String scope, Supplier<Message.Builder> target) {
-        if (options != null) {
-            elements.forEach(element -> options.add(element, scope, target.get()));
+        if (options != null && !elements.isEmpty()) {
+            options.addAll(elements, scope, target.get());
         }
+    }
+
+    /// Removes an option that stands for a keyword of the editions.
+    private static List<OptionElement> without(String keyword, List<OptionElement> elements) {
+        return elements.stream()
+                .filter(each -> each.isParenthesized() || !each.getName().equals(keyword))
+                .toList();
     }
 }

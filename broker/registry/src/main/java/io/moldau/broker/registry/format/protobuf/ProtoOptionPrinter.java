@@ -10,14 +10,29 @@ import com.google.protobuf.TextFormat;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/// Prints the options of a descriptor as `name = value`, in the order of their numbers.
+/// Prints the options of one file as `name = value`, in the order of their numbers. As in
+/// Confluent's registry, an option of a descriptor is lost if no import defines its number.
 @NullMarked
-record ProtoOptionPrinter(ExtensionRegistry extensions) {
+final class ProtoOptionPrinter {
+    private final ExtensionRegistry extensions;
+    private final IntConsumer beforeParse;
+    private long chars;
+
+    /// @param beforeParse gets the size of the options of each declaration, in bytes
+    ProtoOptionPrinter(ExtensionRegistry extensions, IntConsumer beforeParse) {
+        this.extensions = extensions;
+        this.beforeParse = beforeParse;
+    }
+
     List<String> print(Message options) {
+        if (options.getSerializedSize() == 0) {
+            return List.of();
+        }
+        beforeParse.accept(options.getSerializedSize());
         Message parsed;
         try {
             parsed = options.getParserForType().parseFrom(options.toByteString(), extensions);
@@ -25,34 +40,30 @@ record ProtoOptionPrinter(ExtensionRegistry extensions) {
             throw InvalidSchemaException.of("An option is invalid", invalid);
         }
         var lines = new ArrayList<String>();
-        fieldsOf(parsed)
+        parsed.getAllFields()
                 .forEach((field, value) -> {
                     var name =
                             field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
                     for (var each : value instanceof List<?> list ? list : List.of(value)) {
-                        lines.add(name + " = " + valueOf(field, each));
+                        lines.add(counted(name) + " = " + valueOf(field, each));
                     }
                 });
+        lines.addAll(RawOptions.of(parsed));
         return lines;
     }
 
-    private static Map<FieldDescriptor, Object> fieldsOf(Message message) {
-        var unknown = message.getUnknownFields().asMap().keySet();
-        if (!unknown.isEmpty()) {
-            throw new InvalidSchemaException(
-                    "No import defines the option with the number %s in %s."
-                            .formatted(
-                                    unknown.iterator().next(),
-                                    message.getDescriptorForType().getName()));
-        }
-        return message.getAllFields();
+    /// One byte of a descriptor can stand for a long name.
+    private String counted(String text) {
+        chars += text.length();
+        ProtoPrinter.checkLength(chars);
+        return text;
     }
 
-    static String valueOf(FieldDescriptor field, Object value) {
+    String valueOf(FieldDescriptor field, Object value) {
         return switch (value) {
             case String text -> literal(text);
             case ByteString bytes -> '"' + TextFormat.escapeBytes(bytes) + '"';
-            case EnumValueDescriptor constant -> constant.getName();
+            case EnumValueDescriptor constant -> counted(constant.getName());
             case Integer number when isUnsigned(field) -> Integer.toUnsignedString(number);
             case Long number when isUnsigned(field) -> Long.toUnsignedString(number);
             case List<?> values -> {
@@ -62,9 +73,9 @@ record ProtoOptionPrinter(ExtensionRegistry extensions) {
                         .collect(Collectors.joining(", ", "[", "]"));
             }
             case Message message ->
-                    fieldsOf(message).entrySet().stream()
+                    message.getAllFields().entrySet().stream()
                             .map(each ->
-                                    nameOf(each.getKey())
+                                    counted(nameOf(each.getKey()))
                                             + ": "
                                             + valueOf(each.getKey(), each.getValue()))
                             .collect(Collectors.joining(", ", "{", "}"));
@@ -73,7 +84,10 @@ record ProtoOptionPrinter(ExtensionRegistry extensions) {
     }
 
     private static boolean isUnsigned(FieldDescriptor field) {
-        return field.getType().name().matches("UINT..|FIXED..");
+        return switch (field.getType()) {
+            case UINT32, UINT64, FIXED32, FIXED64 -> true;
+            default -> false;
+        };
     }
 
     private static String nameOf(FieldDescriptor field) {

@@ -1,152 +1,118 @@
 package io.moldau.broker.registry.format.protobuf;
 
-import static io.moldau.broker.records.value.CodecException.quote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.DescriptorProtos;
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.DescriptorValidationException;
-import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.internal.parser.OptionElement;
-import com.squareup.wire.schema.internal.parser.ProtoParser;
-import io.moldau.broker.records.schema.ProtoLinker;
+import io.moldau.broker.records.schema.ProtoLimits;
+import io.moldau.broker.records.schema.ProtoNames;
 import io.moldau.broker.registry.format.InvalidSchemaException;
-import java.util.ArrayDeque;
-import java.util.HashSet;
+import io.moldau.broker.registry.format.ParsedSchema;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /// Sets the options of a `.proto` file in its descriptor, as the compiler does: it writes each in
-/// Protobuf's text format, which the library can parse.
+/// Protobuf's text format, which the library can parse. An option that has no definition, or does
+/// not meet it, becomes one of the [RawOptions].
 @NullMarked
 final class ProtoOptions {
-    /// Connect's converter uses its options without importing it.
-    private static final String META = "confluent/meta.proto";
+    private static final int STEPS_PER_OPTION = 32;
 
-    private static final FileDescriptor META_FILE = metaFile();
-
-    private final ExtensionRegistry extensions;
+    private final ProtoExtensions extensions;
+    private final ProtoLimits limits;
     private boolean hasAll = true;
 
-    /// @param file defines or imports the custom options
-    ProtoOptions(FileDescriptor file) {
-        extensions = extensionsOf(file);
+    ProtoOptions(ProtoExtensions extensions, ProtoLimits limits) {
+        this.extensions = extensions;
+        this.limits = limits;
     }
 
-    private static FileDescriptor metaFile() {
-        var element =
-                ProtoParser.Companion.parse(
-                        Location.get(META), Objects.requireNonNull(ProtoLinker.builtInText(META)));
-        try {
-            return FileDescriptor.buildFrom(
-                    new ProtoDeclarations(null).convert(META, element),
-                    new FileDescriptor[] {DescriptorProtos.getDescriptor()});
-        } catch (DescriptorValidationException impossible) {
-            throw new IllegalStateException(META + " is invalid", impossible);
-        }
-    }
-
-    /// Returns false if an option was left out, because no import defines it.
+    /// Returns false if no import defines one of the custom options.
     boolean hasAll() {
         return hasAll;
     }
 
-    static ExtensionRegistry extensionsOf(FileDescriptor root) {
-        var registry = ExtensionRegistry.newInstance();
-        register(META_FILE.getExtensions(), List.of(), registry);
-        var visited = new HashSet<FileDescriptor>();
-        for (var pending = new ArrayDeque<>(List.of(root)); !pending.isEmpty(); ) {
-            var file = pending.remove();
-            if (visited.add(file)) {
-                pending.addAll(file.getDependencies());
-                register(file.getExtensions(), file.getMessageTypes(), registry);
+    /// @param scope the full name of the enclosing message or package, with a leading dot
+    void addAll(List<OptionElement> options, String scope, Message.Builder target) {
+        var raw = new ArrayList<OptionElement>();
+        for (var option : options) {
+            limits.step(STEPS_PER_OPTION);
+            checkDepth(option);
+            if (option.isParenthesized() && resolve(option.getName(), scope).isEmpty()) {
+                hasAll = false;
+                raw.add(option);
+            } else if (!merge(textOf(option, scope), target)) {
+                raw.add(option);
             }
         }
-        return registry;
+        RawOptions.set(raw, target);
     }
 
-    private static void register(
-            List<FieldDescriptor> fields, List<Descriptor> types, ExtensionRegistry registry) {
-        for (var field : fields) {
-            if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-                registry.add(field, DynamicMessage.getDefaultInstance(field.getMessageType()));
-            } else {
-                registry.add(field);
+    private static void checkDepth(OptionElement option) {
+        int depth = 0;
+        for (var part = option; part.getValue() instanceof OptionElement next; part = next) {
+            if (++depth > ParsedSchema.DEPTH_MAX) {
+                throw new InvalidSchemaException(
+                        "The name of an option has more than %s parts."
+                                .formatted(ParsedSchema.DEPTH_MAX));
             }
         }
-        types.forEach(type -> register(type.getExtensions(), type.getNestedTypes(), registry));
     }
 
-    /// @param scope the full name of the enclosing message or package
-    void add(OptionElement option, String scope, Message.Builder target) {
-        if (option.isParenthesized() && resolve(option.getName(), scope).isEmpty()) {
-            hasAll = false;
-            return;
-        }
-        var text = textOf(option, scope);
+    private boolean merge(String text, Message.Builder target) {
+        limits.hold(extensions.heapBytes(text.chars().filter(c -> c == '{').count()));
+        limits.step(text.length());
         try {
-            TextFormat.merge(text, extensions, target);
-        } catch (TextFormat.ParseException invalid) {
-            throw InvalidSchemaException.of(
-                    "The option %s is invalid".formatted(quote(option.getName())), invalid);
+            // A failure may leave a part of the value behind.
+            TextFormat.merge(
+                    text,
+                    extensions.registry(),
+                    target.getDefaultInstanceForType().newBuilderForType());
+            TextFormat.merge(text, extensions.registry(), target);
+            return true;
+        } catch (TextFormat.ParseException _) {
+            return false;
         }
     }
 
     private String textOf(OptionElement option, String scope) {
-        var name =
-                option.isParenthesized()
-                        ? "[" + resolve(option.getName(), scope).orElse(option.getName()) + "]"
-                        : option.getName();
-        return name
-                + ": "
-                + (option.getValue() instanceof OptionElement nested
+        var value =
+                option.getValue() instanceof OptionElement nested
                         ? "{" + textOf(nested, scope) + "}"
-                        : textOf(option.getKind(), option.getValue()));
+                        : RawOptions.textOf(
+                                option.getKind(), option.getValue(), ProtoOptions::bytesLiteral);
+        if (option.isParenthesized()) {
+            return "[" + resolve(option.getName(), scope).orElse(option.getName()) + "]: " + value;
+        }
+        // The parser does not split a name like features.enum_type.
+        var name = option.getName();
+        return name.replace(".", ": {")
+                + ": "
+                + value
+                + "}".repeat((int) name.chars().filter(c -> c == '.').count());
     }
 
-    private static String textOf(OptionElement.Kind kind, Object value) {
-        return switch (value) {
-            case OptionElement.OptionPrimitive primitive ->
-                    textOf(primitive.getKind(), primitive.getValue());
-            case List<?> values ->
-                    values.stream()
-                            .map(each -> textOf(OptionElement.Kind.STRING, each))
-                            .collect(Collectors.joining(", ", "[", "]"));
-            case Map<?, ?> fields ->
-                    fields.entrySet().stream()
-                            .map(each ->
-                                    each.getKey()
-                                            + ": "
-                                            + textOf(OptionElement.Kind.STRING, each.getValue()))
-                            .collect(Collectors.joining(" ", "{", "}"));
-            default ->
-                    kind == OptionElement.Kind.STRING
-                            ? '"' + TextFormat.escapeBytes(value.toString().getBytes(UTF_8)) + '"'
-                            : value.toString();
-        };
+    private static String bytesLiteral(String text) {
+        return '"' + TextFormat.escapeBytes(text.getBytes(UTF_8)) + '"';
     }
 
     /// Searches from the innermost scope outward.
     private Optional<String> resolve(String name, String scope) {
-        for (var prefix = name.startsWith(".") ? "" : scope + "."; ; ) {
-            var candidate = (prefix + name).replaceFirst("^\\.+", "");
-            if (extensions.findImmutableExtensionByName(candidate) != null) {
-                return Optional.of(candidate);
-            }
-            if (prefix.isEmpty()) {
-                return Optional.empty();
-            }
-            prefix = prefix.substring(0, prefix.lastIndexOf('.', prefix.length() - 2) + 1);
-        }
+        return Optional.ofNullable(
+                        ProtoNames.resolve(
+                                scope,
+                                name,
+                                fullName -> {
+                                    limits.step(1 + fullName.length() / 32);
+                                    return extensions
+                                                    .registry()
+                                                    .findImmutableExtensionByName(
+                                                            fullName.substring(1))
+                                            != null;
+                                }))
+                .map(fullName -> fullName.substring(1));
     }
 }

@@ -11,8 +11,10 @@ import io.moldau.broker.registry.format.Incompatibility;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,11 +25,14 @@ import org.jspecify.annotations.NullMarked;
 /// record's class by them.
 @NullMarked
 final class ProtobufCheck {
+    private static final int PAIR_BYTES = 100;
+
     private record Pair(Descriptor reader, Descriptor writer) {}
 
     private final Deadline deadline;
     private final Deque<Pair> pending = new ArrayDeque<>();
     private final Set<Pair> visited = new HashSet<>();
+    private final Map<List<FileDescriptor>, Boolean> equalFiles = new HashMap<>();
     private final List<Incompatibility> problems = new ArrayList<>();
 
     ProtobufCheck(Deadline deadline) {
@@ -44,14 +49,42 @@ final class ProtobufCheck {
         matchTypes(reader.getMessageTypes(), writer.getMessageTypes());
         while (!pending.isEmpty() && problems.size() < Incompatibility.REPORTED_MAX) {
             var pair = pending.remove();
-            if (visited.add(pair)) {
-                compare(pair.reader(), pair.writer());
-            }
+            compare(pair.reader(), pair.writer());
         }
         return problems;
     }
 
+    private void enqueue(Descriptor reader, Descriptor writer) {
+        deadline.step();
+        var pair = new Pair(reader, writer);
+        boolean isUnchanged =
+                reader.getFullName().equals(writer.getFullName())
+                        && areEqual(reader.getFile(), writer.getFile());
+        if (!isUnchanged && visited.add(pair)) {
+            deadline.hold(PAIR_BYTES);
+            pending.add(pair);
+        }
+    }
+
+    /// Returns whether two files and all of their imports are equal.
+    private boolean areEqual(FileDescriptor reader, FileDescriptor writer) {
+        var pair = List.of(reader, writer);
+        var known = equalFiles.get(pair);
+        if (known != null) {
+            return known;
+        }
+        deadline.hold(PAIR_BYTES);
+        deadline.step(1 + reader.toProto().getSerializedSize() / 64);
+        boolean areEqual = reader.toProto().equals(writer.toProto());
+        for (int i = 0; areEqual && i < reader.getDependencies().size(); i++) {
+            areEqual = areEqual(reader.getDependencies().get(i), writer.getDependencies().get(i));
+        }
+        equalFiles.put(pair, areEqual);
+        return areEqual;
+    }
+
     private void matchTypes(List<Descriptor> readers, List<Descriptor> writers) {
+        deadline.step(readers.size() + writers.size());
         var byName = readers.stream().collect(Collectors.toMap(Descriptor::getName, type -> type));
         for (var writer : writers) {
             if (writer.getOptions().getMapEntry()) {
@@ -63,7 +96,7 @@ final class ProtobufCheck {
                         writer.getFullName(),
                         "The reader lacks this message, which the writer may have used. A message cannot be removed or renamed.");
             } else {
-                pending.add(new Pair(reader, writer));
+                enqueue(reader, writer);
             }
         }
     }
@@ -82,6 +115,7 @@ final class ProtobufCheck {
             }
         }
         for (var field : writer.getFields()) {
+            deadline.step();
             if (field.isRequired() && reader.findFieldByNumber(field.getNumber()) == null) {
                 report(
                         field.getFullName(),
@@ -97,14 +131,14 @@ final class ProtobufCheck {
     }
 
     private void compare(FieldDescriptor reader, FieldDescriptor writer) {
-        var location = "%s (field %s)".formatted(reader.getFullName(), reader.getNumber());
+        var location = reader.getFullName() + " (field " + reader.getNumber() + ")";
         if (!encodingOf(reader).equals(encodingOf(writer))) {
             report(
                     location,
                     "The reader has %s, and the writer %s, which is another encoding or type. Use a new field number."
                             .formatted(describe(reader), describe(writer)));
         } else if (reader.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
-            pending.add(new Pair(reader.getMessageType(), writer.getMessageType()));
+            enqueue(reader.getMessageType(), writer.getMessageType());
         } else if (writer.isPacked() && !reader.isRepeated()) {
             report(
                     location,
@@ -129,7 +163,10 @@ final class ProtobufCheck {
     }
 
     private static String describe(FieldDescriptor field) {
-        return field.isMapField() ? "a map" : ProtoPrinter.typeOf(field).replaceFirst("^\\.", "");
+        var type = ProtoPrinter.typeOf(field).replaceFirst("^\\.", "");
+        return field.isMapField()
+                ? "a map"
+                : field.getType() == FieldDescriptor.Type.GROUP ? "the group " + type : type;
     }
 
     /// Types with the same result can replace each other.
@@ -145,7 +182,9 @@ final class ProtobufCheck {
             case MESSAGE, GROUP -> {
                 var type = field.getMessageType();
                 var local = type.getFullName().substring(type.getFile().getPackage().length());
-                yield field.isMapField() ? "map" : "message " + local.replaceFirst("^\\.", "");
+                yield field.isMapField()
+                        ? "map"
+                        : field.getType() + " " + local.substring(local.startsWith(".") ? 1 : 0);
             }
         };
     }
@@ -183,6 +222,8 @@ final class ProtobufCheck {
     }
 
     private void report(String location, String rule) {
-        problems.add(new Incompatibility(location, rule));
+        if (problems.size() < Incompatibility.REPORTED_MAX) {
+            problems.add(new Incompatibility(location, rule));
+        }
     }
 }

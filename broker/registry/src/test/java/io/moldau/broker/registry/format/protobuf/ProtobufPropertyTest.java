@@ -1,16 +1,15 @@
 package io.moldau.broker.registry.format.protobuf;
 
 import static io.moldau.broker.registry.format.TestSchemas.any;
-import static io.moldau.broker.registry.format.TestSchemas.parse;
 import static io.moldau.broker.registry.format.TestSchemas.problems;
 import static io.moldau.broker.registry.format.TestSchemas.similar;
+import static io.moldau.broker.registry.format.protobuf.TestProtos.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
-import io.moldau.proto.registry.SchemaType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -58,10 +57,6 @@ class ProtobufPropertyTest {
             }
         }
         return plain + (oneOf.isEmpty() ? "" : "oneof choice { " + oneOf + "}");
-    }
-
-    private static ParsedProtobufSchema schema(String text) {
-        return (ParsedProtobufSchema) parse(SchemaType.PROTOBUF, text);
     }
 
     /// Sets each field, in a random order, to 1 in its type.
