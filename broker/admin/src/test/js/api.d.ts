@@ -65,6 +65,10 @@ declare namespace Api {
       request: { node?: number | null; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: ClientUsagePage;
     };
+    "GET /clients/invalid-producers": {
+      request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
+      response: InvalidProducerPage;
+    };
     "GET /topics": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; internal?: boolean; };
       response: TopicSummaryPage;
@@ -477,6 +481,22 @@ declare namespace Api {
   }
   interface GroupSummaryPage {
     items: Array<GroupSummary>;
+    total: number;
+    unavailableNodes: Array<UnavailableNode>;
+  }
+  interface InvalidProducer {
+    node: number;
+    topic: string;
+    principal: string;
+    host: string;
+    clientId: string;
+    rejected: number;
+    stored: number;
+    lastAtMs: number;
+    reason: string;
+  }
+  interface InvalidProducerPage {
+    items: Array<InvalidProducer>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }

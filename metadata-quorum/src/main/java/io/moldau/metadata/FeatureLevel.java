@@ -163,6 +163,9 @@ public enum FeatureLevel {
     /// The markers of a commit carry [DecidedTransaction#decidedMs()].
     DECISION_TIMES(20),
 
+    /// The topic settings for the validation of produced records, which earlier nodes would ignore.
+    SCHEMA_VALIDATION(20),
+
     /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
     /// directory has a journal.
     DURABLE_WRITES(20);

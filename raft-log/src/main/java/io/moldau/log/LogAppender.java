@@ -96,7 +96,9 @@ final class LogAppender {
         var current =
                 prepared != null && prepared.isFor(policy)
                         ? prepared
-                        : BatchPreparer.prepare(records, policy, nowMs, null);
+                        : BatchPreparer.prepare(records, policy, nowMs, null)
+                                .withContentError(
+                                        prepared == null ? null : prepared.contentError());
         return appendFromClient(
                 records, current, mode == AppendMode.TRANSACTION, leaderEpoch, nowMs);
     }
@@ -120,6 +122,9 @@ final class LogAppender {
         var result = checkSequence(states, records);
         if (result != null) {
             return result;
+        }
+        if (prepared.contentError() != null) {
+            return toRejection(prepared.contentError());
         }
         if (prepared.rewriteError() != null) {
             return toRejection(prepared.rewriteError());

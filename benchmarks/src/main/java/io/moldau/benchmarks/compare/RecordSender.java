@@ -23,8 +23,12 @@ final class RecordSender {
     }
 
     RecordSender(Clients clients, int recordBytes, Map<String, ?> producerSettings) {
-        this.producer = clients.producer(producerSettings);
-        this.values = values(recordBytes);
+        this(clients.producer(producerSettings), values(recordBytes));
+    }
+
+    RecordSender(KafkaProducer<byte[], byte[]> producer, byte[][] values) {
+        this.producer = producer;
+        this.values = values;
     }
 
     static byte[][] values(int recordBytes) {

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,12 @@ class MetricsDocumentTest {
                             "-c",
                             "remote.storage.enable=true");
             AgedRecords.produce(node, "orders", 0, false);
+            node.commands()
+                    .run(
+                            "topics create checked -c confluent.value.schema.validation=true -c schema.validation.mode=report");
+            try (var producer = node.clients().producer()) {
+                producer.send(new ProducerRecord<>("checked", "no schema")).get();
+            }
             node.clients().commit("billing", "orders", 5);
             try (var admin = node.clients().admin()) {
                 admin.alterShareGroupOffsets("workers", Map.of(new TopicPartition("orders", 0), 5L))

@@ -2,6 +2,7 @@ package io.moldau.chaos.features;
 
 import static io.moldau.testing.TestClients.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.chaos.clients.CountingApplication;
@@ -26,6 +27,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterAll;
@@ -139,12 +141,27 @@ class FeaturesIT {
                 "schemas register greetings-value "
                         + Files.writeString(files.resolve("a.avsc"), "{\"type\": \"string\"}"));
 
+        command("topics create greetings -c confluent.value.schema.validation=true");
+
         command(
                 "produce greetings --value-format avro -i "
                         + Files.writeString(files.resolve("values"), "hello"));
 
         // The ID 1, and the length as a varint.
         assertThat(read("greetings", 1)).containsExactly("\0\0\0\0\1\nhello");
+    }
+
+    @Test
+    void aTopicWithValidationRejectsARecordWithoutASchemaAndNamesItsClient() {
+        command("topics create checked -c confluent.value.schema.validation=true");
+
+        assertThatThrownBy(() -> produce("checked", "plain text"))
+                .hasCauseInstanceOf(InvalidRecordException.class);
+
+        assertThat(
+                        CommandResult.of("topics invalid-producers -b " + cluster.bootstrap())
+                                .assertSuccess())
+                .contains("checked", "does not start with a schema id");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.moldau.log.batch;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,16 @@ public final class BatchPreparer {
     /// @param decoder makes typical compressed batches faster; the result does not depend on it
     public static PreparedBatch prepare(
             ByteBuffer batch, BatchPolicy policy, long nowMs, @Nullable BufferDecoder decoder) {
+        return prepare(batch, policy, nowMs, decoder, null);
+    }
+
+    /// @param reader gets the records if they are valid, so that it need not decompress them again
+    public static PreparedBatch prepare(
+            ByteBuffer batch,
+            BatchPolicy policy,
+            long nowMs,
+            @Nullable BufferDecoder decoder,
+            @Nullable Consumer<RecordCursor> reader) {
         var validator = BatchValidator.forCurrentThread();
         var rejected = checkEnvelope(validator, batch, policy);
         if (rejected != null) {
@@ -22,9 +33,11 @@ public final class BatchPreparer {
         var records =
                 decoder == null ? null : decodeValid(validator, batch, policy, nowMs, decoder);
         var error = records != null ? null : validator.checkRecords(batch, policy.rules(), nowMs);
-        return error != null
-                ? invalid(policy, null, error)
-                : rewrite(batch, records, policy, validator.maxTimestampMs());
+        if (error != null) {
+            return invalid(policy, null, error);
+        }
+        read(batch, records, reader);
+        return rewrite(batch, records, policy, validator.maxTimestampMs());
     }
 
     /// Like [#prepare] for a compressed batch, in bounded time and without further memory for
@@ -35,7 +48,8 @@ public final class BatchPreparer {
             BatchPolicy policy,
             long nowMs,
             BufferDecoder decoder,
-            long rewriteNanosMax) {
+            long rewriteNanosMax,
+            @Nullable Consumer<RecordCursor> reader) {
         var validator = BatchValidator.forCurrentThread();
         var rejected = checkEnvelope(validator, batch, policy);
         if (rejected != null) {
@@ -48,7 +62,19 @@ public final class BatchPreparer {
                                 > rewriteNanosMax)) {
             return null;
         }
+        read(batch, records, reader);
         return rewrite(batch, records, policy, validator.maxTimestampMs());
+    }
+
+    private static void read(
+            ByteBuffer batch,
+            @Nullable ByteBuffer records,
+            @Nullable Consumer<RecordCursor> reader) {
+        if (reader != null) {
+            try (var cursor = new RecordCursor(batch, records)) {
+                reader.accept(cursor);
+            }
+        }
     }
 
     /// Rejects a batch as too large, without decompressing it. An error in its frame or header has

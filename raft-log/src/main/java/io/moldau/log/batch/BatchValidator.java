@@ -21,9 +21,6 @@ public final class BatchValidator {
     static final int CODEC_MAX = 4;
     private static final int ATTRIBUTES_AT = 21;
 
-    /// The maximum number of record errors that are reported to the client.
-    private static final int RECORD_ERRORS_MAX = 1000;
-
     private final CRC32C crc = new CRC32C();
     private final RecordReader reader = new RecordReader(new SmallBufferCache());
     private long maxTimestampMs;
@@ -247,16 +244,14 @@ public final class BatchValidator {
         }
 
         private boolean isFull() {
-            return errors.size() == RECORD_ERRORS_MAX;
+            return errors.size() == BatchValidationError.RECORDS_MAX;
         }
 
         private BatchValidationError toBatchError() {
-            var first = errors.getFirst();
-            return new BatchValidationError(
+            return BatchValidationError.ofRecords(
                     hasTimestampError ? Errors.INVALID_TIMESTAMP : Errors.INVALID_RECORD,
-                    "%s record(s) rejected; record %s: %s"
-                            .formatted(errors.size(), first.index(), first.message()),
-                    List.copyOf(errors));
+                    errors.size(),
+                    errors);
         }
     }
 }

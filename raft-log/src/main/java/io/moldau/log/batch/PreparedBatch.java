@@ -10,13 +10,43 @@ import org.jspecify.annotations.Nullable;
 /// @param maxTimestampMs the largest timestamp of the records, if they are valid
 /// @param rewritten the batch in the topic's codec; null if it is stored as it was sent
 /// @param rewriteError why a valid batch cannot be stored in the topic's codec
+/// @param contentError why the caller rejects a valid batch, unless it is a duplicate
 public record PreparedBatch(
         BatchPolicy policy,
         @Nullable BatchValidationError frameError,
         @Nullable BatchValidationError recordsError,
         long maxTimestampMs,
         @Nullable ByteBuffer rewritten,
-        @Nullable BatchValidationError rewriteError) {
+        @Nullable BatchValidationError rewriteError,
+        @Nullable BatchValidationError contentError) {
+
+    PreparedBatch(
+            BatchPolicy policy,
+            @Nullable BatchValidationError frameError,
+            @Nullable BatchValidationError recordsError,
+            long maxTimestampMs,
+            @Nullable ByteBuffer rewritten,
+            @Nullable BatchValidationError rewriteError) {
+        this(policy, frameError, recordsError, maxTimestampMs, rewritten, rewriteError, null);
+    }
+
+    public PreparedBatch withContentError(@Nullable BatchValidationError error) {
+        return error == null
+                ? this
+                : new PreparedBatch(
+                        policy,
+                        frameError,
+                        recordsError,
+                        maxTimestampMs,
+                        rewritten,
+                        rewriteError,
+                        error);
+    }
+
+    /// Returns true if the frame, the header and the records are well-formed.
+    public boolean hasValidRecords() {
+        return frameError == null && recordsError == null;
+    }
 
     /// Returns false if the topic's settings have changed, so that the batch must be prepared
     /// again.
@@ -34,7 +64,8 @@ public record PreparedBatch(
                         recordsError,
                         maxTimestampMs,
                         rewritten,
-                        rewriteError);
+                        rewriteError,
+                        contentError);
     }
 
     /// Returns why the batch is invalid, or null if it is valid.

@@ -330,7 +330,20 @@ public final class RecordReader {
         }
     }
 
-    private void skip(int count) {
+    /// Reads the next bytes of a compressed batch.
+    void readFully(byte[] target, int count) {
+        for (int copied = 0; copied < count; ) {
+            if (atEnd()) {
+                throw truncatedRecord();
+            }
+            int length = Math.min(count - copied, limit - position);
+            System.arraycopy(window, position, target, copied, length);
+            position += length;
+            copied += length;
+        }
+    }
+
+    void skip(int count) {
         int remaining = count;
         while (remaining > limit - position) {
             remaining -= limit - position;
@@ -350,7 +363,7 @@ public final class RecordReader {
         return uncompressed != null ? uncompressed.get(at) : window[at];
     }
 
-    private int readVarint() {
+    int readVarint() {
         int first = readByte();
         if (first >= 0) {
             return (first >>> 1) ^ -(first & 1);

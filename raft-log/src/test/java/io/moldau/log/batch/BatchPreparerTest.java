@@ -49,7 +49,7 @@ class BatchPreparerTest {
     }
 
     private PreparedBatch tryPrepare(ByteBuffer batch, BatchPolicy policy) {
-        return BatchPreparer.tryPrepare(batch, policy, NOW_MS, decoder, Long.MAX_VALUE);
+        return BatchPreparer.tryPrepare(batch, policy, NOW_MS, decoder, Long.MAX_VALUE, null);
     }
 
     @ParameterizedTest

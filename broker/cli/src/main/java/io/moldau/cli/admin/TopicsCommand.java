@@ -51,6 +51,7 @@ import picocli.CommandLine.Parameters;
             TopicsCommand.CreateTopics.class,
             TopicsCommand.DescribeTopics.class,
             ExplainTopicCommand.class,
+            InvalidProducersCommand.class,
             TopicsCommand.AlterTopic.class,
             TrimCommand.Trim.class,
             TrimCommand.Empty.class,

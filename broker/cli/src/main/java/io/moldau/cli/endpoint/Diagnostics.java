@@ -5,6 +5,7 @@ import io.moldau.broker.admin.model.AccessModel.UserSummary;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
+import io.moldau.broker.admin.model.ClusterModel.InvalidProducer;
 import io.moldau.broker.admin.model.ClusterModel.NodeRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
@@ -80,6 +81,10 @@ public final class Diagnostics {
 
     public Partial<Client> clients() throws Exception {
         return fromEach(ApiRoutes.CLIENTS, page -> page, this::nodes);
+    }
+
+    public Partial<InvalidProducer> invalidProducers() throws Exception {
+        return fromEach(ApiRoutes.INVALID_PRODUCERS, page -> page, this::nodes);
     }
 
     public Partial<Denial> denials() throws Exception {

@@ -7,6 +7,7 @@ import io.moldau.broker.partition.append.TransactionAppender;
 import io.moldau.broker.shard.WorkTime;
 import io.moldau.broker.traffic.LocalTime;
 import io.moldau.broker.traffic.TopicTraffic;
+import io.moldau.broker.validation.BatchValidation;
 import io.moldau.log.AppendResult;
 import io.moldau.metadata.ProducerEpoch;
 import java.nio.ByteBuffer;
@@ -41,6 +42,7 @@ public final class AppendJob {
     public static final class Item {
         private final PartitionLookup lookup;
         private final ByteBuffer records;
+        private @Nullable BatchValidation validation;
         private AppendResult result;
         private long logStartOffset = -1;
 
@@ -52,6 +54,11 @@ public final class AppendJob {
         public Item(PartitionLookup lookup, ByteBuffer records) {
             this.lookup = lookup;
             this.records = records;
+        }
+
+        /// Makes the append depend on the validation of the records against their schemas.
+        public void validateWith(BatchValidation batchValidation) {
+            validation = batchValidation;
         }
 
         /// Returns an item whose records are not appended.
@@ -151,7 +158,8 @@ public final class AppendJob {
         var listener = new ItemListener(item, partition);
         byShard.add(
                 partition.shard(),
-                new PendingAppend(partition, item.records, options, workTime, listener));
+                new PendingAppend(
+                        partition, item.records, options, item.validation, workTime, listener));
     }
 
     private void submitHeld(Item item, Partition partition) {
@@ -191,6 +199,9 @@ public final class AppendJob {
                 item.result = appendResult;
                 item.logStartOffset = partition.logStartOffset();
                 recordMetrics(partition.traffic(), item, appendResult);
+                if (item.validation != null) {
+                    item.validation.onResult(appendResult);
+                }
                 complete();
             }
         }

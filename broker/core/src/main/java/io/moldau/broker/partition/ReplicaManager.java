@@ -14,6 +14,7 @@ import io.moldau.broker.storage.LogManager;
 import io.moldau.broker.storage.LogRecoveryManager;
 import io.moldau.broker.storage.LogRemovals;
 import io.moldau.broker.traffic.NodeTraffic;
+import io.moldau.broker.validation.RecordValidation;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -68,6 +70,8 @@ public final class ReplicaManager {
     private volatile OffsetsTopicCopy offsetsTopic = OffsetsTopicCopy.NONE;
     private volatile @Nullable RemoteLogs remoteLogs;
     private volatile ClusterImage image = ClusterImage.empty();
+    private volatile @Nullable Supplier<RecordValidation> validationFactory;
+    private volatile @Nullable RecordValidation validation;
     private int recoveryThreads;
     private @Nullable SyncedTopicsTracker syncedTopics;
 
@@ -164,6 +168,24 @@ public final class ReplicaManager {
     /// Gives the partitions of tiered topics access to the object store.
     public void setRemoteLogs(RemoteLogs logs) {
         remoteLogs = logs;
+    }
+
+    /// @param factory is called on the first use
+    public void setValidation(Supplier<RecordValidation> factory) {
+        validationFactory = factory;
+    }
+
+    /// Returns what validates produced records against the schema registry.
+    public RecordValidation validation() {
+        var existing = validation;
+        return existing != null ? existing : createValidation();
+    }
+
+    private synchronized RecordValidation createValidation() {
+        if (validation == null) {
+            validation = Objects.requireNonNull(validationFactory).get();
+        }
+        return validation;
     }
 
     public void setOffsetsTopic(OffsetsTopicCopy copy) {

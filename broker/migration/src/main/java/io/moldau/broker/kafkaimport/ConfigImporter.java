@@ -4,6 +4,7 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigChangeValidator;
 import io.moldau.broker.config.SettingSources;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.ImportEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,11 +60,23 @@ final class ConfigImporter {
         for (var resource : configs.keySet().stream().sorted(order).toList()) {
             var accepted = new TreeMap<String, String>();
             configs.get(resource).forEach((name, value) -> add(resource, name, value, accepted));
+            reportOnly(resource, accepted);
             if (!accepted.isEmpty()) {
                 entries.add(new ImportEntry.Configs(resource, accepted));
             }
         }
         return entries;
+    }
+
+    /// The registry of an imported cluster is empty, so a topic would reject every record.
+    private void reportOnly(ConfigResource resource, Map<String, String> accepted) {
+        var rule = ValidationRule.of(resource.name(), accepted);
+        if (resource.type() == ConfigResource.Type.TOPIC && rule != null && rule.rejects()) {
+            accepted.put(ValidationRule.MODE, ValidationRule.REPORT);
+            findings.omit(
+                    "the rejection of invalid records by " + describe(resource),
+                    "the schemas are not here yet, so the topic gets schema.validation.mode=report: run 'moldau schemas import', and then set it to reject");
+        }
     }
 
     private void add(

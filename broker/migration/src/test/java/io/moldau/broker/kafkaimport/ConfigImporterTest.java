@@ -2,9 +2,11 @@ package io.moldau.broker.kafkaimport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.metadata.ImportEntry;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,5 +22,28 @@ class ConfigImporterTest {
 
         assertThat(entries).hasSize(imported);
         assertThat(findings.omissions()).hasSize(1 - imported);
+    }
+
+    @Test
+    void aTopicWithSchemaValidationOnlyReportsBecauseTheRegistryIsEmpty() {
+        var findings = new ImportFindings();
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+        var configs = Map.of(topic, Map.of("confluent.value.schema.validation", "true"));
+
+        var entries = new ConfigImporter(Set.of(), findings).entries(configs);
+
+        assertThat(entries)
+                .containsExactly(
+                        new ImportEntry.Configs(
+                                topic,
+                                Map.of(
+                                        "confluent.value.schema.validation",
+                                        "true",
+                                        "schema.validation.mode",
+                                        "report")));
+        assertThat(findings.omissions())
+                .singleElement()
+                .asString()
+                .contains("moldau schemas import");
     }
 }

@@ -340,6 +340,7 @@ final class AdminApi implements RouteSecurity {
         local.serve(NodeQueries.CLIENTS, _ -> reporter.clients(network.telemetry().summaries()));
         local.serve(
                 NodeQueries.CLIENT_USAGE, _ -> new ClientUsageReport(network.clientUsage().get()));
+        local.serve(NodeQueries.INVALID_PRODUCERS, _ -> reporter.invalidProducers());
         local.serve(NodeQueries.DENIALS, _ -> reporter.denials(security.authorization().denials()));
         var metrics = monitoring.newMetrics();
         local.serve(

@@ -219,6 +219,7 @@ public final class BrokerNode implements AutoCloseable {
                 new TrashPeers(node.nodeId(), quorum, replicas.logManager(), Futures.DISK_EXECUTOR);
         add(
                 new CoreApiSubsystem(
+                        node,
                         membership,
                         storage,
                         trash,

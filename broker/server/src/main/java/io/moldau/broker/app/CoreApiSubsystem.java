@@ -10,15 +10,21 @@ import io.moldau.broker.api.config.ConfigHandlers;
 import io.moldau.broker.api.records.RecordHandlers;
 import io.moldau.broker.api.topic.TopicHandlers;
 import io.moldau.broker.config.LogDirSettings;
+import io.moldau.broker.metrics.MetricSource;
+import io.moldau.broker.metrics.ValidationMetrics;
+import io.moldau.broker.records.validation.RegistryChecks;
 import io.moldau.broker.telemetry.ClientTelemetry;
 import io.moldau.broker.trash.TrashPeers;
+import io.moldau.broker.validation.RecordValidation;
 import io.moldau.proto.admin.PageRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The requests that involve several subsystems: records, topics, configs, the cluster and the
 /// diagnostic pages.
 record CoreApiSubsystem(
+        NodeContext node,
         ClusterMembership membership,
         StorageSubsystem storage,
         TrashPeers trash,
@@ -26,7 +32,21 @@ record CoreApiSubsystem(
         ClientSecurity authentication,
         ClientTelemetry telemetry,
         AdminEndpoint admin)
-        implements Subsystem {
+        implements Subsystem, Supplier<RecordValidation> {
+    /// Creates the validation of produced records. A lambda would load its class at the start.
+    @Override
+    public RecordValidation get() {
+        var checks = new RegistryChecks();
+        return new RecordValidation(
+                node.quorum()::image, node.quorum()::barrier, checks::newCheck, node.clock());
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(
+                new ValidationMetrics(storage.replicaManager().validation().invalidProducers()));
+    }
+
     @Override
     public void connect(PeerLink link) {
         trash.connect(link.server(), link.channels()::to);
@@ -36,6 +56,7 @@ record CoreApiSubsystem(
     public List<RequestHandler<?, ?>> handlers(
             HandlerDependencies shared, AuthorizationSetup access) {
         var replicas = storage.replicaManager();
+        replicas.setValidation(this);
         var handlers = new ArrayList<>(TopicHandlers.create(shared, trash));
         handlers.addAll(
                 RecordHandlers.create(

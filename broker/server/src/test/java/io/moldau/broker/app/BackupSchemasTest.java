@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,8 @@ class BackupSchemasTest {
         registry.add("orders-value", "{'type':'array','items':'Order'}", REFERENCE);
         registry.send("PUT /config", "{'compatibility':'FULL'}");
         var values = Files.writeString(directory.resolve("values"), "[{\"count\":7}]");
+        run(nodes.node(1), "topics create orders -c confluent.value.schema.validation=true")
+                .assertSuccess();
         run(nodes.node(1), "produce orders --value-format avro -i " + values).assertSuccess();
         run(nodes.node(1), "backup create").assertSuccess();
         backedUp = registry.send("GET /schemas");
@@ -131,6 +134,12 @@ class BackupSchemasTest {
 
         assertThat(run(nodes.node(2), "consume copy -e --value-format auto").assertSuccess())
                 .contains("[{\"count\":7}]");
+        assertThat(
+                        nodes.node(2)
+                                .image()
+                                .configs(new ConfigResource(ConfigResource.Type.TOPIC, "copy")))
+                .containsEntry("confluent.value.schema.validation", "true")
+                .doesNotContainKey("schema.validation.mode");
         assertThat(registry.send("GET /subjects")).isEqualTo("['copy-value','own','shop.Order']");
         assertThat(registry.add("new", "'long'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }
@@ -146,7 +155,8 @@ class BackupSchemasTest {
 
         assertThat(result.text()).contains("other schemas under the id 2", "--skip-schemas");
         assertThat(nodes.node(2).image().topic("copy")).isNull();
-        run(nodes.node(2), restoreTopic() + " --skip-schemas").assertSuccess();
+        assertThat(run(nodes.node(2), restoreTopic() + " --skip-schemas").assertSuccess())
+                .contains("copy gets schema.validation.mode=report");
         assertThat(registry.send("GET /subjects")).isEqualTo("['own']");
         assertThat(registry.add("new", "'float'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }

@@ -2,14 +2,17 @@ package io.moldau.broker.app;
 
 import static io.moldau.broker.app.RegistryTestClient.record;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.cli.CommandResult;
 import io.moldau.metadata.schema.IdRanges;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,6 +69,26 @@ class SchemaIdsTest {
                 .doesNotContain("{\"cents\":7,\"id\":999}");
         assertThat(run(2, "consume orders -e --offset 1 --value-format auto").assertSuccess())
                 .contains("{\"cents\":5,\"id\":8}");
+    }
+
+    @Test
+    void aCopyOfAValidatedTopicOnlyReportsUntilItsSchemasAreImported() throws IOException {
+        startPrimary();
+        run(1, "configs set topic orders confluent.value.schema.validation=true").assertSuccess();
+        start(2);
+        var orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+        run(2, "link create dr --from " + address(1)).assertSuccess();
+        run(2, "link status dr --wait").assertSuccess();
+        assertThat(nodes.node(2).image().configs(orders))
+                .containsEntry("schema.validation.mode", "report");
+
+        run(2, importFrom(1)).assertSuccess();
+
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() ->
+                        assertThat(nodes.node(2).image().configs(orders))
+                                .containsEntry("confluent.value.schema.validation", "true")
+                                .doesNotContainKey("schema.validation.mode"));
     }
 
     @Test

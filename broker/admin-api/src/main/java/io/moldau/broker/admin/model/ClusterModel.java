@@ -279,4 +279,20 @@ public final class ClusterModel {
             List<String> topics) {}
 
     public record TransactionRequest(String transactionalId) {}
+
+    /// A client whose records for one topic have failed schema validation on one node.
+    ///
+    /// @param rejected the number of invalid records that were rejected
+    /// @param stored the number of those that were only reported
+    /// @param reason why a record of the latest such batch is invalid
+    public record InvalidProducer(
+            int node,
+            String topic,
+            String principal,
+            String host,
+            String clientId,
+            long rejected,
+            long stored,
+            long lastAtMs,
+            String reason) {}
 }

@@ -28,6 +28,7 @@ import io.moldau.broker.admin.model.ClusterModel.BalancerSummary;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
+import io.moldau.broker.admin.model.ClusterModel.InvalidProducer;
 import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopic;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopicsRequest;
@@ -179,6 +180,10 @@ public final class ApiRoutes {
     public static final ApiRoute<ClientUsageRequest, Page<ClientUsage>> CLIENT_USAGE =
             list("GET /clients/usage", ClientUsageRequest.class, ClientUsage.class)
                     .summary("Lists the clients that use the most thread time and memory")
+                    .requires(DESCRIBE_CLUSTER);
+    public static final ApiRoute<PageQuery, Page<InvalidProducer>> INVALID_PRODUCERS =
+            list("GET /clients/invalid-producers", PageQuery.class, InvalidProducer.class)
+                    .summary("Lists the clients whose records have failed schema validation")
                     .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<TopicsRequest, Page<TopicSummary>> TOPICS =
             list("GET /topics", TopicsRequest.class, TopicSummary.class)

@@ -6,6 +6,7 @@ import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.broker.admin.model.ClusterModel.Disk;
+import io.moldau.broker.admin.model.ClusterModel.InvalidProducer;
 import io.moldau.broker.admin.model.ClusterModel.Traffic;
 import io.moldau.broker.admin.model.ClusterModel.TrafficSample;
 import io.moldau.broker.admin.model.Empty;
@@ -43,6 +44,8 @@ public final class NodeQueries {
             NodeQuery.of("client-usage", Empty.class, ClientUsageReport.class);
     public static final NodeQuery<Empty, DenialsReport> DENIALS =
             NodeQuery.of("denials", Empty.class, DenialsReport.class);
+    public static final NodeQuery<Empty, InvalidProducersReport> INVALID_PRODUCERS =
+            NodeQuery.of("invalid-producers", Empty.class, InvalidProducersReport.class);
     public static final NodeQuery<Empty, TopicsReport> TOPICS =
             NodeQuery.of("topics", Empty.class, TopicsReport.class);
     public static final NodeQuery<TopicNames, SizesReport> SIZES =
@@ -147,6 +150,8 @@ public final class NodeQueries {
     public record ClientsReport(List<Client> clients) {}
 
     public record ClientUsageReport(List<ClientUsage> clients) {}
+
+    public record InvalidProducersReport(List<InvalidProducer> producers) {}
 
     public record DenialsReport(List<Denial> denials) {}
 

@@ -6,12 +6,14 @@ import io.moldau.broker.admin.cluster.LimitUsage;
 import io.moldau.broker.admin.cluster.NodeQueries.ClientsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.CorruptReplica;
 import io.moldau.broker.admin.cluster.NodeQueries.DenialsReport;
+import io.moldau.broker.admin.cluster.NodeQueries.InvalidProducersReport;
 import io.moldau.broker.admin.cluster.NodeQueries.NodeReport;
 import io.moldau.broker.admin.cluster.NodeQueries.StoreReport;
 import io.moldau.broker.admin.cluster.NodeQueries.TrafficReport;
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.Disk;
+import io.moldau.broker.admin.model.ClusterModel.InvalidProducer;
 import io.moldau.broker.admin.model.ClusterModel.Traffic;
 import io.moldau.broker.admin.model.ClusterModel.TrafficSample;
 import io.moldau.broker.admin.model.ProblemList;
@@ -191,6 +193,23 @@ public final class NodeReporter {
                                 clientMetrics.get(client.address()),
                                 client.throttleTimeMs()))
                 .toList();
+    }
+
+    public InvalidProducersReport invalidProducers() {
+        return new InvalidProducersReport(
+                replicaManager.validation().invalidProducers().latest().stream()
+                        .map(each ->
+                                new InvalidProducer(
+                                        replicaManager.nodeId(),
+                                        each.producer().topic(),
+                                        each.producer().principal(),
+                                        each.producer().host(),
+                                        each.producer().clientId(),
+                                        each.rejected(),
+                                        each.stored(),
+                                        each.lastAtMs(),
+                                        each.last().message()))
+                        .toList());
     }
 
     public DenialsReport denials(RecentDenials denials) {

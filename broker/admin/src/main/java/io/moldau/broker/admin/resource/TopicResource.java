@@ -74,6 +74,7 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         handlers.on(ApiRoutes.PRODUCERS, TopicResource::producers);
         handlers.on(ApiRoutes.STRAYS, TopicResource::strays);
         handlers.on(ApiRoutes.SEGMENTS, TopicResource::segments);
+        handlers.on(ApiRoutes.INVALID_PRODUCERS, InvalidProducerResource::list);
         TieringResource.register(handlers);
         handlers.onChange(ApiRoutes.CREATE_TOPIC, TopicResource::create);
         handlers.onChange(ApiRoutes.DELETE_TOPIC, TopicResource::delete);

@@ -6,6 +6,7 @@ import io.moldau.broker.backup.format.Gaps;
 import io.moldau.broker.backup.format.StoreListing;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.tier.TieredLogs;
@@ -304,6 +305,16 @@ public final class ContentPlanner {
                 });
         configs.keySet().removeAll(NODE_CONFIGS);
         configs.putAll(request.configs());
+        var rule = ValidationRule.of(nameOf(content), configs);
+        if (request.choices().skipsSchemas()
+                && rule != null
+                && rule.rejects()
+                && !request.configs().containsKey(ValidationRule.MODE)) {
+            configs.put(ValidationRule.MODE, ValidationRule.REPORT);
+            warnings.add(
+                    "%s gets schema.validation.mode=report, because its schemas are not restored. Set it to reject once they are registered."
+                            .formatted(rule.topic()));
+        }
         if (!target.hasStore()) {
             if (content.spans().stream().anyMatch(span -> span.objects().log().hasTier())) {
                 warnings.add(

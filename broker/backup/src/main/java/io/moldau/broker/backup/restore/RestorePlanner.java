@@ -4,6 +4,7 @@ import io.moldau.broker.backup.format.BackupException;
 import io.moldau.broker.backup.format.ObjectSources;
 import io.moldau.broker.backup.format.StoredBackup;
 import io.moldau.broker.backup.work.BackupContext;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.ForeignEpochs;
@@ -154,6 +155,13 @@ public final class RestorePlanner {
                                     request.isWholeCluster()
                                             ? "Restore the cluster into new data directories."
                                             : "Restore it under another name with --as, or delete it first."));
+        }
+        if (!request.isWholeCluster()
+                && !image.supports(FeatureLevel.SCHEMA_VALIDATION)
+                && content.configs().keySet().stream().anyMatch(ValidationRule::isSetting)) {
+            throw new BackupException(
+                    "The topic '%s' has settings for schema validation, which earlier versions would ignore. Upgrade every node and run 'moldau cluster upgrade finalize' first."
+                            .formatted(name));
         }
         int lastEpoch =
                 source.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0);

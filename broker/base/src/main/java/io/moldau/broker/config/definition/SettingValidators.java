@@ -50,7 +50,21 @@ public final class SettingValidators {
             LambdaValidator.with(
                     (name, value) -> checkOutcomes(name, (List<?>) value), () -> OUTCOME_FORMAT);
 
+    static final Validator SCHEMA_CONTEXT =
+            LambdaValidator.with(
+                    (name, value) -> checkContext(name, (String) value),
+                    () -> "default, or the name of a context");
+
     private SettingValidators() {}
+
+    private static void checkContext(String name, String context) {
+        if (!context.matches("[\\w.-]{1,255}")) {
+            throw new ConfigException(
+                    name,
+                    context,
+                    "A context has letters, digits, '.', '_' and '-', such as .shop");
+        }
+    }
 
     /// Parses `host:count,…`. The host may be an IPv6 address, so each entry is split at its last
     /// colon.

@@ -3,17 +3,20 @@ package io.moldau.broker.config.definition;
 import static io.moldau.broker.config.definition.Setting.ofBoolean;
 import static io.moldau.broker.config.definition.Setting.ofList;
 import static io.moldau.broker.config.definition.Setting.ofLong;
+import static io.moldau.broker.config.definition.Setting.ofString;
 import static io.moldau.broker.config.definition.TopicSetting.hours;
 import static io.moldau.broker.config.definition.TopicSetting.minutes;
 import static io.moldau.broker.config.definition.TopicSetting.sameUnit;
 import static io.moldau.broker.config.definition.TopicSetting.withSynonyms;
 import static io.moldau.broker.config.definition.TopicSetting.withoutSynonyms;
 
+import io.moldau.broker.validation.rule.ValidationRule;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.Range;
+import org.apache.kafka.common.config.ConfigDef.ValidString;
 
 /// Defines the topic settings and the broker settings that supply their defaults.
 final class TopicSettings {
@@ -162,12 +165,66 @@ final class TopicSettings {
                                     false,
                                     "Whether remote.storage.enable may be set to false, which deletes the records that are only in the object store.")));
 
+    private static final List<TopicSetting> SCHEMA_VALIDATION =
+            Stream.of(
+                            validation(ValidationRule.KEY_VALIDATION, "keys"),
+                            validation(ValidationRule.VALUE_VALIDATION, "values"),
+                            strategy(ValidationRule.KEY_STRATEGY, "key"),
+                            strategy(ValidationRule.VALUE_STRATEGY, "value"),
+                            ofString(
+                                            ValidationRule.CONTEXT,
+                                            ValidationRule.DEFAULT_CONTEXT,
+                                            "The context of the schema registry in which validation looks up ids and subjects, such as .shop.")
+                                    .withValidator(SettingValidators.SCHEMA_CONTEXT),
+                            ofBoolean(
+                                    ValidationRule.PAYLOAD,
+                                    true,
+                                    "Whether a validated key or value must also match its schema. If false, only the schema's id is checked, as in Confluent's broker."),
+                            ofString(
+                                            ValidationRule.MODE,
+                                            ValidationRule.REJECT,
+                                            "Whether a record that fails validation is rejected with its batch, or is stored and only reported.")
+                                    .withValidator(
+                                            ValidString.in(
+                                                    ValidationRule.REJECT, ValidationRule.REPORT)),
+                            ofString(
+                                            ValidationRule.REGISTRATION,
+                                            ValidationRule.WRITE,
+                                            "With AlterConfigs, a new version of the topic's subjects needs that permission on the topic in addition to Write, so producers can use only the schemas that are registered.")
+                                    .withValidator(
+                                            ValidString.in(
+                                                    ValidationRule.WRITE,
+                                                    ValidationRule.ALTER_CONFIGS)))
+                    .map(TopicSetting::withoutSynonyms)
+                    .toList();
+
     static final List<TopicSetting> ALL =
-            Stream.of(SEGMENTS, RETENTION, DURABILITY, RECORDS, GROUPS, TIERED)
+            Stream.of(SEGMENTS, RETENTION, DURABILITY, RECORDS, GROUPS, TIERED, SCHEMA_VALIDATION)
                     .flatMap(List::stream)
                     .toList();
 
     private TopicSettings() {}
+
+    private static Setting validation(String name, String parts) {
+        return ofBoolean(
+                name,
+                false,
+                "Whether the %s of produced records must have a schema that is registered for the topic. Null %s always pass."
+                        .formatted(parts, parts));
+    }
+
+    private static Setting strategy(String name, String part) {
+        return ofString(
+                        name,
+                        ValidationRule.TOPIC_NAME_STRATEGY,
+                        "How validation derives the subject that must have the schema of a %s. Use the strategy of the producers."
+                                .formatted(part))
+                .withValidator(
+                        ValidString.in(
+                                ValidationRule.TOPIC_NAME_STRATEGY,
+                                ValidationRule.RECORD_NAME_STRATEGY,
+                                ValidationRule.TOPIC_RECORD_NAME_STRATEGY));
+    }
 
     private static TopicSetting overriding(String name) {
         return overriding(name, name);

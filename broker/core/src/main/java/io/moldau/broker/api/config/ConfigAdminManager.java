@@ -11,6 +11,7 @@ import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigAlteration.Operation;
 import io.moldau.broker.config.ConfigChangeValidator;
 import io.moldau.broker.config.ReplicationDefaults;
+import io.moldau.broker.config.SchemaValidationRules;
 import io.moldau.broker.config.TieredTopicRules;
 import io.moldau.broker.config.WriteCachingRules;
 import io.moldau.broker.setting.InvalidSettingException;
@@ -250,6 +251,12 @@ public final class ConfigAdminManager {
                                 WriteCachingRules.rejection(
                                         metadata.image().configs(resource),
                                         after,
+                                        metadata.image()))
+                        .or(() ->
+                                SchemaValidationRules.rejection(
+                                        resource.type() == ConfigResource.Type.TOPIC
+                                                ? after
+                                                : Map.of(),
                                         metadata.image()));
         if (conflict.isPresent()) {
             var error =

@@ -9,7 +9,11 @@ import io.moldau.broker.partition.Partition;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.broker.partition.append.AppendOptions;
+import io.moldau.broker.partition.append.LinkWriteCheck;
 import io.moldau.broker.txn.TxnPartitionVerifier;
+import io.moldau.broker.validation.BatchValidation;
+import io.moldau.broker.validation.InvalidProducers;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.log.AppendResult;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.metadata.PartitionId;
@@ -19,10 +23,12 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -288,6 +294,7 @@ public record ProduceHandler(
     private List<AppendJob.Item> itemsOf(RequestContext context, ProduceRequestData request) {
         var items = new ArrayList<AppendJob.Item>();
         for (var topic : request.topicData()) {
+            Map<String, String> settings = null;
             for (var data : topic.partitionData()) {
                 var records = recordsOf(data);
                 var lookup = rejectIfInternal(context, find(context, topic, data.index()));
@@ -297,10 +304,55 @@ public record ProduceHandler(
                             new PartitionLookup.Unavailable(
                                     Errors.UNSUPPORTED_COMPRESSION_TYPE, -1, -1);
                 }
-                items.add(new AppendJob.Item(lookup, records));
+                var item = new AppendJob.Item(lookup, records);
+                if (lookup instanceof PartitionLookup.Found(var partition)) {
+                    settings = settings == null ? settingsOf(partition) : settings;
+                    if (mayValidate(settings) && !LinkWriteCheck.isFromReversedLink(records)) {
+                        addValidation(context, item, partition, settings);
+                    }
+                }
+                items.add(item);
             }
         }
         return items;
+    }
+
+    private Map<String, String> settingsOf(Partition partition) {
+        return replicaManager
+                .image()
+                .configs(new ConfigResource(ConfigResource.Type.TOPIC, partition.name().topic()));
+    }
+
+    /// Loads no class of the validation.
+    private static boolean mayValidate(Map<String, String> settings) {
+        return !settings.isEmpty()
+                && (settings.containsKey(ValidationRule.VALUE_VALIDATION)
+                        || settings.containsKey(ValidationRule.KEY_VALIDATION));
+    }
+
+    private void addValidation(
+            RequestContext context,
+            AppendJob.Item item,
+            Partition partition,
+            Map<String, String> settings) {
+        var rule = ValidationRule.of(partition.name().topic(), settings);
+        if (rule != null) {
+            var principal = context.principal();
+            var address = context.connection().clientAddress().getAddress();
+            item.validateWith(
+                    new BatchValidation(
+                            replicaManager.validation(),
+                            rule,
+                            () ->
+                                    new InvalidProducers.Producer(
+                                            partition.topicId(),
+                                            rule.topic(),
+                                            principal.getPrincipalType()
+                                                    + ":"
+                                                    + principal.getName(),
+                                            address.getHostAddress(),
+                                            context.clientId())));
+        }
     }
 
     private PartitionLookup find(RequestContext context, TopicProduceData topic, int index) {

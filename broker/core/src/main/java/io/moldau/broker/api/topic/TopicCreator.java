@@ -7,6 +7,7 @@ import io.moldau.broker.api.TopicNameRules;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigAlteration;
 import io.moldau.broker.config.ConfigChangeValidator;
+import io.moldau.broker.config.SchemaValidationRules;
 import io.moldau.broker.config.TieredTopicRules;
 import io.moldau.broker.config.WriteCachingRules;
 import io.moldau.broker.config.definition.LimitSettings;
@@ -171,6 +172,7 @@ public record TopicCreator(
                             .or(() ->
                                     WriteCachingRules.rejection(
                                             Map.of(), overrides, metadata.image()))
+                            .or(() -> SchemaValidationRules.rejection(overrides, metadata.image()))
                             .<Validation>map(
                                     reason -> new Validation.Invalid(Errors.INVALID_CONFIG, reason))
                             .orElseGet(() ->

@@ -116,9 +116,11 @@ final class AppendQueue {
         Runnable work =
                 () -> {
                     append.prepare(resources);
-                    if (!shard.offer(() -> onPrepared(append))) {
-                        onShardClosed(append);
-                    }
+                    append.afterWorker(() -> {
+                        if (!shard.offer(() -> onPrepared(append))) {
+                            onShardClosed(append);
+                        }
+                    });
                 };
         var task =
                 new PreparationQueue.Task(

@@ -104,7 +104,7 @@ public final class LeaderAppender {
             }
         }
         var result = replica.append(records, options.prepared(), AppendMode.CLIENT);
-        if (isSentAgain(result)) {
+        if (isSentAgain(result) || hasInvalidContent(result, options)) {
             awaitRetry(records, options);
         } else if (producer != null) {
             firstBatches.forget(producer);
@@ -139,6 +139,14 @@ public final class LeaderAppender {
         return result instanceof AppendResult.Rejected rejected
                 && (rejected.error() == Errors.MESSAGE_TOO_LARGE
                         || rejected.error().exception() instanceof RetriableException);
+    }
+
+    /// The producer then gives the batches that are in flight a new epoch and new sequences. If one
+    /// were appended with the old ones, its retry would not be recognized as a duplicate.
+    private static boolean hasInvalidContent(AppendResult result, AppendOptions options) {
+        return result instanceof AppendResult.Rejected
+                && options.prepared() != null
+                && options.prepared().contentError() != null;
     }
 
     /// See `Partition.writeMarker`. This node must be the leader.

@@ -23,6 +23,13 @@ public record LinkWriteCheck(String topicName, Replica replica, Supplier<Cluster
         return current != null && current.links().isCopy(topicName);
     }
 
+    /// Returns true if the batch, which may be malformed, has the producer ID with which a reversed
+    /// link writes to its source.
+    public static boolean isFromReversedLink(ByteBuffer records) {
+        return records.remaining() >= BatchLayout.HEADER_BYTES
+                && BatchLayout.producerId(records, records.position()) == Links.REVERSE_PRODUCER_ID;
+    }
+
     /// Returns the rejection of a producer's batch, or null if the link allows it.
     @Nullable AppendResult check(ByteBuffer records) {
         var links = image.get().links();

@@ -1,12 +1,15 @@
 package io.moldau.broker.partition.append;
 
 import io.moldau.broker.shard.WorkTime;
+import io.moldau.broker.validation.BatchValidation;
 import io.moldau.env.Tasks;
 import io.moldau.log.AppendResult;
+import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.batch.BatchPolicy;
 import io.moldau.log.batch.BatchPreparer;
 import io.moldau.log.batch.PreparationCost;
 import io.moldau.log.batch.PreparedBatch;
+import io.moldau.log.batch.RecordCursor;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
@@ -37,6 +40,10 @@ public final class PendingAppend {
     private static final AppendResult STOPPED =
             AppendResult.Rejected.of(Errors.NOT_LEADER_OR_FOLLOWER, "the node is shutting down");
 
+    private static final AppendResult NOT_LEADER =
+            AppendResult.Rejected.of(
+                    Errors.NOT_LEADER_OR_FOLLOWER, "this node is not the leader of the partition");
+
     /// Receives the result of the append on the shard thread.
     public interface Listener extends Consumer<AppendResult> {
         /// Called on any thread, if the shard has closed before the append.
@@ -49,6 +56,7 @@ public final class PendingAppend {
     private final AppendTarget partition;
     private final ByteBuffer records;
     private final AppendOptions options;
+    private final @Nullable BatchValidation validation;
     private final @Nullable WorkTime workTime;
     private final Listener listener;
 
@@ -67,11 +75,13 @@ public final class PendingAppend {
             AppendTarget partition,
             ByteBuffer records,
             AppendOptions options,
+            @Nullable BatchValidation validation,
             @Nullable WorkTime workTime,
             Listener listener) {
         this.partition = partition;
         this.records = records;
         this.options = options;
+        this.validation = validation;
         this.workTime = workTime;
         this.listener = listener;
     }
@@ -92,14 +102,31 @@ public final class PendingAppend {
     }
 
     boolean needsWorker() {
-        return isUnprepared()
-                && (exceededShard
-                        || cost.nanos() > INLINE_NANOS_MAX
-                        || cost.expectedBytes() > PreparationResources.SHARD_DECODER_BYTES);
+        if (!isUnprepared()) {
+            return isUnvalidated() && !hasFailed && prepared != null && prepared.hasValidRecords();
+        }
+        return exceededShard
+                || cost.nanos() + validationNanos() > INLINE_NANOS_MAX
+                || cost.expectedBytes() > PreparationResources.SHARD_DECODER_BYTES
+                || (isUnvalidated() && !validation.checksOnlyIds());
+    }
+
+    private boolean isUnvalidated() {
+        return validation != null && !validation.isDone();
+    }
+
+    /// A batch with more records than its header says is rejected before its validation.
+    private long validationNanos() {
+        return isUnvalidated() && records.remaining() >= BatchLayout.HEADER_BYTES
+                ? BatchValidation.ID_CHECK_NANOS
+                        * Math.max(0, BatchLayout.recordCount(records, records.position()))
+                : 0;
     }
 
     private boolean isUnprepared() {
-        return prepared == null && !hasFailed && cost.nanos() > 0;
+        return prepared == null
+                && !hasFailed
+                && (cost.nanos() > 0 || (validation != null && policy != null));
     }
 
     /// Returns the expected time of [#tryAppend].
@@ -110,7 +137,9 @@ public final class PendingAppend {
         var log = partition.openLog();
         return (log == null || log.segmentCount() == 0 ? FIRST_APPEND_NANOS : APPEND_NANOS)
                 + writeNanos()
-                + (prepared == null ? cost.nanos() : prepared.memoryBytes() / 3);
+                + (prepared == null
+                        ? cost.nanos() + validationNanos()
+                        : prepared.memoryBytes() / 3);
     }
 
     long writeNanos() {
@@ -121,7 +150,9 @@ public final class PendingAppend {
     /// called in the same task.
     boolean tryAppend(PreparationResources resources) {
         if (needsWorker()) {
-            releaseResult(resources);
+            if (prepared == null) {
+                releaseResult(resources);
+            }
             return false;
         }
         var _ = partition.shard().spend(shardNanos());
@@ -136,24 +167,38 @@ public final class PendingAppend {
     }
 
     private void append(PreparationResources resources) {
-        if (isUnprepared() && cost.decompresses()) {
+        if (isUnprepared() && (cost.decompresses() || validation != null)) {
             prepareOnShard(resources);
-            if (prepared == null) {
-                exceededShard = true;
+            exceededShard = prepared == null;
+            if (needsWorker()) {
                 return;
             }
+        }
+        if (validation != null) {
+            if (prepared == null) {
+                // The partition could hold the batch until it has become the leader.
+                listener.accept(NOT_LEADER);
+                return;
+            }
+            prepared = prepared.withContentError(validation.error());
         }
         partition.append(records, prepared == null ? options : options.with(prepared), listener);
         listener.onSubmitted();
     }
 
     private void prepareOnShard(PreparationResources resources) {
+        long nowMs = resources.clock().wallMs();
+        Consumer<RecordCursor> reader = isUnvalidated() ? validation::runOnShard : null;
+        if (!cost.decompresses()) {
+            prepared = BatchPreparer.prepare(records, policy, nowMs, null, reader);
+            return;
+        }
         var decoder = resources.shardDecoders().take(cost.expectedBytes());
         if (decoder != null) {
             try {
-                long nowMs = resources.clock().wallMs();
                 prepared =
-                        BatchPreparer.tryPrepare(records, policy, nowMs, decoder, INLINE_NANOS_MAX);
+                        BatchPreparer.tryPrepare(
+                                records, policy, nowMs, decoder, INLINE_NANOS_MAX, reader);
             } finally {
                 resources.shardDecoders().giveBack(decoder);
             }
@@ -164,9 +209,11 @@ public final class PendingAppend {
     /// the limit.
     long workerBytes(PreparationResources resources) {
         long limitBytes = resources.memory().limitBytes();
-        return cost.decodeBytes() > limitBytes
-                ? 0
-                : Math.min(limitBytes, cost.decodeBytes() + cost.encodeBytes());
+        long bytes =
+                cost.decodeBytes()
+                        + (prepared == null ? cost.encodeBytes() : 0)
+                        + (isUnvalidated() ? validation.memoryBytes() : 0);
+        return cost.decodeBytes() > limitBytes ? 0 : Math.min(limitBytes, bytes);
     }
 
     /// Runs on a worker.
@@ -174,6 +221,15 @@ public final class PendingAppend {
         long startNanos = WorkTime.begin(workTime);
         hasFailed = !Tasks.runSafely(() -> prepareOnWorker(resources), LOGGER, "append failed");
         WorkTime.end(workTime, startNanos);
+    }
+
+    /// Runs `task` on any thread, once the shard can continue after [#prepare].
+    void afterWorker(Runnable task) {
+        if (validation == null) {
+            task.run();
+        } else {
+            validation.afterTurn(task);
+        }
     }
 
     private void prepareOnWorker(PreparationResources resources) {
@@ -185,15 +241,23 @@ public final class PendingAppend {
             prepared = BatchPreparer.reject(records, policy, reason);
             return;
         }
+        var turn = isUnvalidated() ? validation.newTurn(limitBytes - cost.decodeBytes()) : null;
         var decoders = resources.workerDecoders();
         var decoder = cost.decompresses() ? decoders.take(cost.expectedBytes()) : null;
         try {
+            if (prepared != null) {
+                try (var cursor = RecordCursor.open(records, decoder)) {
+                    turn.accept(cursor);
+                }
+                return;
+            }
             prepared =
                     BatchPreparer.prepare(
                                     records,
                                     policy.within(limitBytes),
                                     resources.clock().wallMs(),
-                                    decoder)
+                                    decoder,
+                                    turn)
                             .asFor(policy);
         } finally {
             decoders.giveBack(decoder);

@@ -4,6 +4,7 @@ import io.moldau.broker.kafkaimport.ImportPlan;
 import io.moldau.broker.link.report.Findings;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.TopicConfigs;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.TopicImage;
@@ -52,7 +53,9 @@ record StateComparison(ImportPlan plan, Admin admin, Map<String, TopicImage> top
                                         config.get(name) == null
                                                 ? ""
                                                 : String.valueOf(config.get(name).value());
-                                if (!TopicConfigs.isSame(here, value)) {
+                                // The import has set the mode, and tells the operator to change it.
+                                if (!TopicConfigs.isSame(here, value)
+                                        && !name.equals(ValidationRule.MODE)) {
                                     findings.differs(
                                             name,
                                             topic.name(),

@@ -79,6 +79,7 @@ final class TopicSync {
             names.removeAll(skipped.keySet());
         }
         var unsupported = new TreeSet<String>();
+        var validation = new CopiedValidation();
         for (var name : names) {
             try {
                 var description = describe(source, name, descriptions.get(name));
@@ -97,13 +98,14 @@ final class TopicSync {
                     var inherited = ReplicationDefaults.withMinIsr(factor, Map.of(), link.image());
                     var copied = TopicConfigs.of(config, link.settings().get(), inherited);
                     unsupported.addAll(copied.unsupported());
-                    sync(linked, description, factor, copied.overrides());
+                    sync(linked, description, factor, validation.adapt(name, copied, link.image()));
                 }
             } catch (LinkException e) {
                 skipped.put(name, e.getMessage());
             }
         }
-        return new Result(skipped, notices(skipped, unsupported));
+        unsupported.addAll(validation.unsupported);
+        return new Result(skipped, notices(skipped, unsupported, validation.reporting));
     }
 
     /// A copy is readable as soon as it exists, so it needs the ACLs that the source had when it
@@ -253,7 +255,8 @@ final class TopicSync {
         }
     }
 
-    private static List<String> notices(Map<String, String> skipped, Set<String> unsupported) {
+    private static List<String> notices(
+            Map<String, String> skipped, Set<String> unsupported, Set<String> reporting) {
         var byReason = new TreeMap<String, List<String>>();
         skipped.forEach((name, reason) ->
                 byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name));
@@ -262,6 +265,11 @@ final class TopicSync {
                 notices.add("Not copied: %s (%s).".formatted(summary(names), reason)));
         if (!unsupported.isEmpty()) {
             notices.add(unsupportedSettings(unsupported));
+        }
+        if (!reporting.isEmpty()) {
+            notices.add(
+                    "These topics have schema.validation.mode=report, because this cluster lacks their subjects or their naming strategy: %s. Run 'moldau schemas import' before the promotion, or set the mode after it."
+                            .formatted(summary(reporting)));
         }
         return notices;
     }

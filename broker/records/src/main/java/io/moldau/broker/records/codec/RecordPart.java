@@ -13,7 +13,7 @@ public enum RecordPart {
     }
 
     /// Returns the header in which Confluent's serializers can send the schema's GUID.
-    String schemaHeader() {
+    public String schemaHeader() {
         return this == KEY ? "__key_schema_id" : "__value_schema_id";
     }
 }

@@ -38,15 +38,17 @@ public final class WireFormat {
 
     /// Consumes the prefix, and returns its id as an `Integer` or its GUID as a `UUID`.
     static Object readId(ByteBuffer in) {
+        if (!hasPrefix(in)) {
+            throw new CodecException("The bytes do not start with a zero byte and a schema id.");
+        }
+        return in.get() == 0 ? (Object) in.getInt() : new UUID(in.getLong(), in.getLong());
+    }
+
+    /// Returns true if the bytes start with 0 and an id, or with 1 and a GUID.
+    public static boolean hasPrefix(ByteBuffer in) {
         int size = in.remaining();
-        int magic = size == 0 ? -1 : in.get();
-        if (magic == 0 && size >= ID_PREFIX_BYTES) {
-            return in.getInt();
-        }
-        if (magic == 1 && size >= GUID_PREFIX_BYTES) {
-            return new UUID(in.getLong(), in.getLong());
-        }
-        throw new CodecException("The bytes do not start with a zero byte and a schema id.");
+        int magic = size == 0 ? -1 : in.get(in.position());
+        return (magic == 0 && size >= ID_PREFIX_BYTES) || (magic == 1 && size >= GUID_PREFIX_BYTES);
     }
 
     static byte[] withId(int id, byte[] selector, byte[] payload) {

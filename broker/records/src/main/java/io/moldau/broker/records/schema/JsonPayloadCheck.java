@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 record JsonPayloadCheck(JsonSchemaValidator validator, @Nullable String title)
         implements PayloadCheck {
     @Override
+    public long memoryBytes(int payloadBytes) {
+        return JsonPayloads.memoryBytes(payloadBytes);
+    }
+
+    @Override
     public @Nullable String typeName(ByteBuffer selector) {
         return title;
     }

@@ -17,6 +17,11 @@ public interface PayloadCheck {
     ///   the id is a prefix
     @Nullable Violation check(ByteBuffer selector, ByteBuffer payload);
 
+    /// Returns the most heap that [#check] takes for a payload of this size.
+    default long memoryBytes(int payloadBytes) {
+        return 0;
+    }
+
     /// Returns the [PayloadCodec#name] of the selected type, or null if there is none.
     @Nullable String typeName(ByteBuffer selector);
 }

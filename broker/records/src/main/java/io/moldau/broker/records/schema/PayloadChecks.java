@@ -42,11 +42,6 @@ public final class PayloadChecks {
         return (int) Math.min(ENTRY_BYTES + bytes, BYTES_MAX / 2);
     }
 
-    /// Returns the most heap that the tree of a JSON payload takes. The other formats take none.
-    public static long memoryBytes(long payloadBytes) {
-        return JsonPayloads.memoryBytes(payloadBytes);
-    }
-
     /// The texts are the key of the cache, because an import can give an id to another schema.
     public PayloadCheck of(StoredSchema schema, SchemasImage registry) {
         var references = new LinkedHashMap<String, String>();

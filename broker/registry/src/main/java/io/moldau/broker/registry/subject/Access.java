@@ -2,7 +2,9 @@ package io.moldau.broker.registry.subject;
 
 import io.moldau.broker.acl.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectVersion;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.NullMarked;
@@ -35,6 +38,21 @@ public record Access(@Nullable ApiCall call) {
                         default -> ApiKeys.INCREMENTAL_ALTER_CONFIGS;
                     };
             call.authorize(operation, resourceOf(subject), key, request);
+        }
+    }
+
+    /// A topic can reserve new versions of its subjects for those who may change its settings, so
+    /// that its producers cannot choose the schemas against which they are validated. The subjects
+    /// of `TopicRecordNameStrategy` count too.
+    void requireNewVersion(String subject) {
+        var name = Contexts.nameIn(subject);
+        var topic = name.substring(0, Math.max(0, name.lastIndexOf('-')));
+        if (call != null) {
+            var settings =
+                    call.image().configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+            if (ValidationRule.ALTER_CONFIGS.equals(settings.get(ValidationRule.REGISTRATION))) {
+                require(AclOperation.ALTER_CONFIGS, topic + "-value", "RegisterSchema");
+            }
         }
     }
 

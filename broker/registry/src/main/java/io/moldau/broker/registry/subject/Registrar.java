@@ -169,6 +169,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
     }
 
     private Registered add(Candidate candidate, SchemasImage registry, boolean skipsCheck) {
+        access.requireNewVersion(subject);
         int number = request.version() != null ? request.version() : nextNumber(registry);
         if (registry.subject(subject).version(number) != null) {
             throw RegistryError.NOT_PERMITTED.with(

@@ -147,6 +147,7 @@ class ApiAccessTest {
                                     ResourceType.TOPIC,
                                     TOPIC)),
                     new Sample<>(ApiRoutes.DENIALS, FIRST_PAGE),
+                    new Sample<>(ApiRoutes.INVALID_PRODUCERS, FIRST_PAGE),
                     new Sample<>(ApiRoutes.QUOTAS, FIRST_PAGE),
                     new Sample<>(
                             ApiRoutes.CREATE_TOPIC,
