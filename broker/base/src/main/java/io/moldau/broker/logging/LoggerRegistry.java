@@ -38,6 +38,8 @@ final class LoggerRegistry {
         configured.put("software.amazon.awssdk", LogThreshold.OFF);
         // Logs an invalid JSON Schema with a stack trace, and then throws what the user is told.
         configured.put("com.networknt", LogThreshold.OFF);
+        // Logs a warning for each field of a client's schema with a misplaced logicalType.
+        configured.put("org.apache.avro", LogThreshold.ERROR);
     }
 
     EventLogger logger(String name, LogOutput output) {

@@ -4,6 +4,7 @@ import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.NullMarked;
 
 /// Compiles the regular expressions of one schema, and limits their total size. Thread-safe.
@@ -40,7 +41,17 @@ public final class RegexBudget {
     }
 
     private final Map<String, Regex> compiled = new HashMap<>();
+    private final LongConsumer reserve;
     private long size;
+
+    public RegexBudget() {
+        this(_ -> {});
+    }
+
+    /// @param reserve is given the bytes that an expression needs, and may throw
+    public RegexBudget(LongConsumer reserve) {
+        this.reserve = reserve;
+    }
 
     /// @throws PatternSyntaxException if the expression is invalid or too large
     public synchronized Regex compile(String regex) {
@@ -55,7 +66,9 @@ public final class RegexBudget {
         if (size + estimate > SIZE_MAX) {
             throw new TooLargeException();
         }
+        reserve.accept(estimate * INSTRUCTION_BYTES);
         var pattern = ClientRegex.compile(regex);
+        reserve.accept(Math.max(0, pattern.programSize() - estimate) * INSTRUCTION_BYTES);
         size += Math.max(estimate, pattern.programSize());
         var result = new Regex(pattern, pattern.programSize());
         compiled.put(regex, result);

@@ -2,11 +2,11 @@ package io.moldau.broker.records.schema;
 
 import io.moldau.broker.records.value.CodecException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import org.apache.avro.NameValidator;
 import org.apache.avro.ParseContext;
 import org.apache.avro.Schema;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class AvroParser {
     // Registries accept names and defaults that current versions of Avro reject.
     private final Schema.Parser parser = new Schema.Parser(new Types()).setValidateDefaults(false);
-    private final Map<String, Schema> byName = new HashMap<>();
+    private final SequencedMap<String, Schema> byName = new LinkedHashMap<>();
 
     /// The records of the current text, in which a placeholder stands for each later type.
     private final List<Schema> records = new ArrayList<>();
@@ -40,7 +40,19 @@ public final class AvroParser {
 
     /// @throws RuntimeException of any type if the text is invalid
     public Schema parse(String text) {
-        return parser.parse(text);
+        int known = byName.size();
+        try {
+            return parser.parse(text);
+        } catch (SchemaParseException invalid) {
+            if (!String.valueOf(invalid.getMessage()).contains("MUST be a primitive type")) {
+                throw invalid;
+            }
+            records.clear();
+            while (byName.size() > known) {
+                byName.pollLastEntry();
+            }
+            return parser.parse(AvroTypeNames.unwrap(text));
+        }
     }
 
     private final class Types extends ParseContext {

@@ -1,11 +1,11 @@
 package io.moldau.broker.registry.format;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -41,10 +41,21 @@ public final class JsonTrees {
     /// For each container, member and element.
     private static final int VALUE_BYTES = 100;
 
+    /// Bounds the length of an indented text.
+    private static final int INDENTATION_MAX = 32;
+
     private JsonTrees() {}
 
-    /// Returns an upper bound of the memory of a text and its tree.
-    public static long treeBytes(String text) {
+    /// Counts the memory of a schema that is about to be parsed from a text. The peak has room for
+    /// the further trees of the parser, or of the normalized text.
+    public static void hold(String text, Deadline deadline) {
+        long bytes = treeBytes(text);
+        deadline.hold(3 * bytes);
+        deadline.release(3 * bytes / 2);
+    }
+
+    /// Returns about the memory of a text and its tree.
+    private static long treeBytes(String text) {
         long bytes = 4L * text.length() + VALUE_BYTES;
         boolean isInString = false;
         for (int i = 0; i < text.length(); i++) {
@@ -74,6 +85,29 @@ public final class JsonTrees {
     /// @throws InvalidSchemaException if the text is not one JSON value
     public static JsonNode parse(String text) {
         return parse(MAPPER.reader(), text);
+    }
+
+    /// Also accepts NaN and the infinities, and closing brackets or separators after the value, as
+    /// Confluent's registry does in a JSON Schema.
+    public static JsonNode parseSchema(String text) {
+        var reader = MAPPER.reader().with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS);
+        try {
+            return parse(reader, text);
+        } catch (InvalidSchemaException invalid) {
+            try (var tokens = reader.createParser(text)) {
+                tokens.nextToken();
+                int end = (int) tokens.skipChildren().currentLocation().getCharOffset();
+                if (end > 0
+                        && text.chars()
+                                .skip(end)
+                                .allMatch(each -> "}],; \t\r\n".indexOf(each) >= 0)) {
+                    return parse(reader, text.substring(0, Math.clamp(end, 0, text.length())));
+                }
+            } catch (IOException _) {
+                // The first error says more.
+            }
+            throw invalid;
+        }
     }
 
     /// Avro's parser also accepts comments.
@@ -125,7 +159,20 @@ public final class JsonTrees {
     }
 
     static String indented(JsonNode node) {
-        var indenter = new DefaultIndenter("  ", "\n");
+        var indenter =
+                new DefaultPrettyPrinter.NopIndenter() {
+                    private static final long serialVersionUID = 1;
+
+                    @Override
+                    public void writeIndentation(JsonGenerator out, int level) throws IOException {
+                        out.writeRaw("\n" + "  ".repeat(Math.min(level, INDENTATION_MAX)));
+                    }
+
+                    @Override
+                    public boolean isInline() {
+                        return false;
+                    }
+                };
         var printer =
                 new DefaultPrettyPrinter(
                                 Separators.createDefaultInstance()

@@ -136,6 +136,28 @@ class CompatibilityExamplesTest {
                 .isEqualTo(backward);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    {'properties':{}}                                      | {'properties':{'a':{'type':'null'}}}                  | true
+                    {'properties':{'a':{}},'additionalProperties':false}   | {'additionalProperties':false}                        | true
+                    {'properties':{}}                                      | {'additionalProperties':false}                        | true
+                    {'properties':{}}                                      | {'properties':{'a':{}},'required':['a']}              | false
+                    {'oneOf':[{'properties':{'a':{'type':'string'}}}]}     | {'oneOf':[{'properties':{'a':{'type':'null'}}}]}      | false
+                    {'additionalProperties':{'type':'string'}}             | {'additionalProperties':{'type':'null'}}              | false
+                    """)
+    void jsonSchemaWithTheLenientPolicy(String old, String evolved, boolean backward) {
+        assertThat(
+                        parse(SchemaType.JSON, evolved)
+                                .problemsReadingLeniently(
+                                        parse(SchemaType.JSON, old), TestSchemas.deadline())
+                                .isEmpty())
+                .isEqualTo(backward);
+    }
+
     @Test
     void aChangeInsideAReferenceIsFoundWithItsPath() {
         var order = "{'properties':{'customer':{'$ref':'customer.json#/definitions/c'}}}";

@@ -23,11 +23,11 @@ import org.jspecify.annotations.NullMarked;
 /// as names. Avro's own "parsing canonical form" would drop defaults and logical types.
 @NullMarked
 public record ParsedAvroSchema(Schema schema, String canonicalText) implements ParsedSchema {
-    /// The library's tree and two copies of the types; later, the types and two sorted trees.
-    private static final int TREES = 3;
-
     /// For each call of the parser's `progress`. A use of a later type has a placeholder.
     private static final int TYPE_BYTES = 200;
+
+    /// The library needs quadratic time for aliases whose hash codes collide.
+    private static final int ALIASES_MAX = 1_000;
 
     @SuppressWarnings("deprecation") // No other method leaves out known types.
     public static ParsedAvroSchema parse(
@@ -48,7 +48,7 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
     }
 
     private static Schema parse(String text, AvroParser parser, Deadline deadline) {
-        deadline.hold(TREES * JsonTrees.treeBytes(text));
+        JsonTrees.hold(text, deadline);
         deadline.hold(nameBytes(JsonTrees.parseWithComments(text), 0));
         deadline.check();
         return described(() -> parser.parse(text));
@@ -80,6 +80,10 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
             var name = node.path("name").asText();
             int declared = node.path("namespace").asText().length();
             ParsedSchema.checkNameLength(Math.max(name.length(), declared));
+            if (node.path("aliases").size() > ALIASES_MAX) {
+                throw new InvalidSchemaException(
+                        "A type or field has more than %s aliases.".formatted(ALIASES_MAX));
+            }
             chars = Math.max(chars, Math.max(declared, name.lastIndexOf('.')));
         }
         node.fieldNames().forEachRemaining(name -> ParsedSchema.checkNameLength(name.length()));
@@ -110,10 +114,16 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
     /// Covers the types of references, because serializers send a schema with them inlined.
     @Override
     public UUID fingerprint(boolean normalizes, Deadline deadline) {
+        return deadline.scoped(() -> fingerprintOfResolved(normalizes, deadline));
+    }
+
+    private UUID fingerprintOfResolved(boolean normalizes, Deadline deadline) {
         deadline.check();
         JsonNode tree;
         try {
-            tree = JsonTrees.parse(resolvedText());
+            var text = resolvedText();
+            JsonTrees.hold(text, deadline);
+            tree = JsonTrees.parse(text);
         } catch (InvalidSchemaException _) {
             tree = JsonTrees.parse(canonicalText); // No request can be nested so deeply.
         }
@@ -126,7 +136,7 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
     public boolean mayEqual(String text, Deadline deadline) {
         return deadline.scoped(() -> {
             deadline.step(text.length() / 16);
-            deadline.hold(JsonTrees.treeBytes(text));
+            JsonTrees.hold(text, deadline);
             JsonNode other;
             try {
                 other = JsonTrees.parseWithComments(text);

@@ -3,21 +3,23 @@ package io.moldau.broker.registry.format.json;
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.moldau.broker.registry.format.JsonTrees;
+import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.Incompatibility;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/// Compares the keywords of JSON Schema that contain no schema.
+/// Compares the keywords of JSON Schema that contain no schema with those of one writer.
 @NullMarked
 final class JsonBounds {
     /// The suffixes of `min` and `max`, with the type that they apply to.
@@ -29,36 +31,42 @@ final class JsonBounds {
 
     /// @param value negated for a minimum, so that a lower one is always stricter
     private record Bound(BigDecimal value, boolean isExclusive) {
-        boolean implies(Bound other) {
-            int order = value.compareTo(other.value);
-            return order < 0 || (order == 0 && (isExclusive || !other.isExclusive));
-        }
+        static final Comparator<Bound> STRICTER_FIRST =
+                Comparator.comparing(Bound::value).thenComparing(each -> !each.isExclusive());
     }
 
-    private JsonBounds() {}
+    private final JsonGuarantees writer;
+    private final Deadline deadline;
+    private final Map<String, Optional<Bound>> strictest = new HashMap<>();
+
+    JsonBounds(JsonGuarantees writer, Deadline deadline) {
+        this.writer = writer;
+        this.deadline = deadline;
+    }
 
     /// Returns the rules of one schema object of the reader that the writer may violate.
-    static List<String> violations(JsonNode reader, JsonConstraints writer) {
+    List<String> violations(JsonNode reader) {
         var rules = new ArrayList<String>();
         var types = writer.types();
-        checkValues(reader, writer, rules);
+        checkValues(reader, rules);
         var stricter = new ArrayList<String>();
         SIZES.forEach((size, type) -> {
             if (types.contains(type)) {
-                checkSize(reader, "min" + size, writer, stricter);
-                checkSize(reader, "max" + size, writer, stricter);
+                checkRange(reader, "min" + size, stricter);
+                checkRange(reader, "max" + size, stricter);
             }
         });
         if (types.contains("integer") || types.contains("number")) {
-            checkRange(reader, "minimum", "exclusiveMinimum", writer, stricter);
-            checkRange(reader, "maximum", "exclusiveMaximum", writer, stricter);
-            var steps =
-                    Stream.concat(
-                            writer.all("multipleOf").map(JsonNode::decimalValue),
-                            types.contains("number") ? Stream.empty() : Stream.of(BigDecimal.ONE));
+            checkRange(reader, "minimum", stricter);
+            checkRange(reader, "maximum", stricter);
             if (reader.has("multipleOf")
-                    && steps.noneMatch(
-                            step -> isMultiple(step, reader.get("multipleOf").decimalValue()))) {
+                    && Stream.concat(
+                                    types.contains("number")
+                                            ? Stream.empty()
+                                            : Stream.of(BigDecimal.ONE),
+                                    writer.all("multipleOf").map(JsonNode::decimalValue))
+                            .noneMatch(step ->
+                                    isMultiple(step, reader.get("multipleOf").decimalValue()))) {
                 stricter.add("multipleOf");
             }
         }
@@ -80,85 +88,94 @@ final class JsonBounds {
         return rules;
     }
 
-    private static void checkValues(JsonNode reader, JsonConstraints writer, List<String> rules) {
-        var allowed = JsonConstraints.valuesOf(reader);
-        if (allowed == null) {
-            return;
+    private void checkValues(JsonNode reader, List<String> rules) {
+        // A schema can have both keywords.
+        for (var keyword : List.of("const", "enum")) {
+            if (reader.has(keyword)) {
+                checkValues(
+                        keyword.equals("const")
+                                ? Stream.of(reader.get(keyword))
+                                : reader.get(keyword).valueStream(),
+                        rules);
+            }
         }
-        var known = allowed.stream().map(JsonBounds::spelling).collect(Collectors.toSet());
+    }
+
+    private void checkValues(Stream<JsonNode> allowed, List<String> rules) {
+        var known =
+                allowed.map(each -> JsonValue.spelling(each, deadline)).collect(Collectors.toSet());
         var missing =
-                writer.keywords().stream()
-                        .map(JsonConstraints::valuesOf)
+                Stream.concat(writer.having("const"), writer.having("enum"))
+                        .map(JsonValue::listedIn)
                         .filter(Objects::nonNull)
                         .map(values ->
                                 values.stream()
                                         .filter(value ->
                                                 writer.types()
                                                                 .contains(
-                                                                        JsonConstraints.typeOf(
-                                                                                value))
-                                                        && !known.contains(spelling(value)))
+                                                                        JsonValue.typeOf(
+                                                                                value, deadline))
+                                                        && !known.contains(
+                                                                JsonValue.spelling(
+                                                                        value, deadline)))
                                         .toList())
                         .min(Comparator.comparingInt(List::size));
-        if (missing.isEmpty() && !writer.types().equals(Set.of("null"))) {
+        if (missing.isEmpty()
+                && !(writer.types().equals(Set.of("null")) && known.contains("null"))) {
             rules.add("The reader allows only listed values, and the writer others too.");
         } else if (missing.isPresent() && !missing.get().isEmpty()) {
             rules.add(
                     "The reader lacks the values %s, which the writer allows."
-                            .formatted(quote(missing.get())));
+                            .formatted(
+                                    quote(
+                                            missing.get().stream()
+                                                    .limit(Incompatibility.REPORTED_MAX)
+                                                    .toList())));
         }
     }
 
-    private static String spelling(JsonNode value) {
-        return value.isNumber()
-                ? value.decimalValue().stripTrailingZeros().toString()
-                : JsonTrees.sorted(value).toString();
-    }
-
-    private static void checkSize(
-            JsonNode reader, String keyword, JsonConstraints writer, List<String> stricter) {
-        var sizes =
-                Stream.concat(
-                        writer.all(keyword),
-                        keyword.startsWith("min")
-                                ? Stream.of(JsonNodeFactory.instance.numberNode(0))
-                                : Stream.empty());
-        if (reader.has(keyword)
-                && sizes.noneMatch(size ->
-                        bound(keyword, size, false)
-                                .implies(bound(keyword, reader.get(keyword), false)))) {
-            stricter.add(keyword);
-        }
-    }
-
-    private static void checkRange(
-            JsonNode reader,
-            String inclusive,
-            String exclusive,
-            JsonConstraints writer,
-            List<String> stricter) {
-        var written =
-                writer.keywords().stream()
-                        .flatMap(each -> bounds(each, inclusive, exclusive).values().stream())
-                        .toList();
-        bounds(reader, inclusive, exclusive)
+    private void checkRange(JsonNode reader, String inclusive, List<String> stricter) {
+        bounds(reader, inclusive)
                 .forEach((keyword, bound) -> {
-                    if (written.stream().noneMatch(each -> each.implies(bound))) {
+                    var written = strictest.computeIfAbsent(inclusive, this::strictestOfWriter);
+                    if (written.isEmpty()
+                            || Bound.STRICTER_FIRST.compare(written.get(), bound) > 0) {
                         stricter.add(keyword);
                     }
                 });
     }
 
+    private Optional<Bound> strictestOfWriter(String inclusive) {
+        var declared =
+                Stream.concat(writer.having(inclusive), writer.having(exclusiveOf(inclusive)))
+                        .flatMap(each -> bounds(each, inclusive).values().stream());
+        boolean isSize = inclusive.startsWith("min") && !inclusive.equals("minimum");
+        return Stream.concat(
+                        declared,
+                        isSize ? Stream.of(new Bound(BigDecimal.ZERO, false)) : Stream.empty())
+                .min(Bound.STRICTER_FIRST);
+    }
+
+    /// Sizes have no exclusive keyword.
+    private static String exclusiveOf(String inclusive) {
+        return switch (inclusive) {
+            case "minimum" -> "exclusiveMinimum";
+            case "maximum" -> "exclusiveMaximum";
+            default -> inclusive;
+        };
+    }
+
     /// In draft 4, the exclusive keyword is a flag of the inclusive one.
-    private static Map<String, Bound> bounds(JsonNode schema, String inclusive, String exclusive) {
+    private static Map<String, Bound> bounds(JsonNode schema, String inclusive) {
         var bounds = new TreeMap<String, Bound>();
+        var exclusive = exclusiveOf(inclusive);
+        if (schema.path(exclusive).isNumber() && !exclusive.equals(inclusive)) {
+            bounds.put(exclusive, bound(inclusive, schema.get(exclusive), true));
+        }
         if (schema.has(inclusive)) {
             bounds.put(
                     inclusive,
                     bound(inclusive, schema.get(inclusive), schema.path(exclusive).booleanValue()));
-        }
-        if (schema.path(exclusive).isNumber()) {
-            bounds.put(exclusive, bound(inclusive, schema.get(exclusive), true));
         }
         return bounds;
     }
@@ -169,9 +186,15 @@ final class JsonBounds {
                 isExclusive);
     }
 
-    private static boolean isMultiple(BigDecimal value, BigDecimal step) {
+    private boolean isMultiple(BigDecimal value, BigDecimal step) {
+        long scales = Math.abs((long) value.scale() - step.scale());
+        deadline.step(value.precision() + Math.min(scales, SCALE_MAX));
+        // Only the difference of the exponents counts; they themselves can overflow.
         return value.compareTo(step) == 0
-                || (Math.abs((long) value.scale() - step.scale()) <= SCALE_MAX
-                        && value.remainder(step).signum() == 0);
+                || (scales <= SCALE_MAX
+                        && new BigDecimal(value.unscaledValue(), value.scale() - step.scale())
+                                        .remainder(new BigDecimal(step.unscaledValue()))
+                                        .signum()
+                                == 0);
     }
 }

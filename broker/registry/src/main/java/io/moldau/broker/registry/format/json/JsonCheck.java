@@ -6,6 +6,7 @@ import io.moldau.broker.registry.format.CheckLimitException;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.Incompatibility;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
@@ -13,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// Checks that every value that is valid for a writer's JSON Schema is valid for a reader's.
 ///
@@ -23,62 +24,80 @@ import org.jspecify.annotations.NullMarked;
 /// registry, it accepts three changes after which validation can fail: a required property that has
 /// a default, a new branch of `oneOf` that overlaps another, and a change of `format`.
 ///
-/// A pair of schemas that is met again while it is being compared is assumed to be compatible. If
-/// that comparison then fails, the results that may depend on the assumption are forgotten.
+/// A part of the reader that the writer has too is not compared. A pair of schemas that is met
+/// again while it is being compared is assumed to be compatible. If that comparison then fails, the
+/// results that may depend on the assumption are forgotten.
 @NullMarked
 final class JsonCheck {
     private static final int DEPTH_MAX = 250;
     private static final int PAIRS_MAX = 200_000;
-
-    private record Pair(
-            JsonConstraints.Key reader, JsonConstraints.Key writer, boolean isReversed) {}
+    private static final int ENTRY_BYTES = 100;
 
     /// The results of a check, for both directions: `not` and `if` exchange reader and writer.
     private static final class Results {
-        final IdentityHashMap<JsonNode, Integer> ids = new IdentityHashMap<>();
-        final LinkedHashSet<Pair> assumed = new LinkedHashSet<>();
-        final Map<Pair, List<Incompatibility>> failed = new HashMap<>();
+        final LinkedHashSet<String> assumed = new LinkedHashSet<>();
+        final Map<String, List<Incompatibility>> failed = new HashMap<>();
         int depth;
+    }
 
-        int idOf(JsonNode node) {
-            return ids.computeIfAbsent(node, _ -> ids.size());
+    /// The branches of a reader's choice.
+    private static final class Branches {
+        final JsonEquivalence.Index index;
+
+        /// The last match, since two versions mostly have their branches in one order.
+        int next;
+
+        Branches(JsonEquivalence.Index index) {
+            this.index = index;
         }
     }
 
-    private final ParsedJsonSchema readerSchema;
-    private final ParsedJsonSchema writerSchema;
-    private final Deadline deadline;
     private final JsonMembers readers;
     private final JsonMembers writers;
+    private final JsonEquivalence equivalence;
+    private final Deadline deadline;
+    private final JsonObjectCheck objects;
     private final Results results;
+    private final IdentityHashMap<JsonNode, Branches> branches = new IdentityHashMap<>();
     private final boolean isReversed;
+    private @Nullable JsonCheck reversed;
 
-    JsonCheck(ParsedJsonSchema reader, ParsedJsonSchema writer, Deadline deadline) {
-        this(reader, writer, deadline, new Results(), false);
-    }
-
-    private JsonCheck(
-            ParsedJsonSchema reader,
-            ParsedJsonSchema writer,
-            Deadline deadline,
-            Results results,
-            boolean isReversed) {
-        this.readerSchema = reader;
-        this.writerSchema = writer;
+    /// @param isLenient whether properties may be added to an open object, and removed from a
+    ///   closed one
+    JsonCheck(JsonReferences reader, JsonReferences writer, boolean isLenient, Deadline deadline) {
+        var patterns = new JsonPatterns(deadline);
+        this.readers = new JsonMembers(reader, patterns, deadline, true);
+        this.writers = new JsonMembers(writer, patterns, deadline, false);
+        this.equivalence = new JsonEquivalence(reader, writer, deadline);
         this.deadline = deadline;
-        this.readers = new JsonMembers(reader.references(), deadline, true);
-        this.writers = new JsonMembers(writer.references(), deadline, false);
-        this.results = results;
-        this.isReversed = isReversed;
+        this.objects =
+                new JsonObjectCheck(
+                        this::compare, readers, writers, equivalence, isLenient, deadline);
+        this.results = new Results();
+        this.isReversed = false;
     }
 
-    List<Incompatibility> run() {
-        if (readerSchema.isEquivalent(
-                readerSchema.root(), writerSchema, writerSchema.root(), deadline)) {
-            return List.of();
-        }
+    private JsonCheck(JsonCheck forward) {
+        this.readers = forward.writers.inOtherRole();
+        this.writers = forward.readers.inOtherRole();
+        this.equivalence = forward.equivalence;
+        this.deadline = forward.deadline;
+        this.objects =
+                new JsonObjectCheck(
+                        this::compare,
+                        readers,
+                        writers,
+                        equivalence,
+                        forward.objects.isLenient(),
+                        deadline);
+        this.results = forward.results;
+        this.isReversed = true;
+        this.reversed = forward;
+    }
+
+    List<Incompatibility> run(JsonNode reader, JsonNode writer) {
         try {
-            return compare(List.of(readerSchema.root()), List.of(writerSchema.root())).stream()
+            return compare(List.of(reader), List.of(writer)).stream()
                     .map(problem -> new Incompatibility("$" + problem.location(), problem.rule()))
                     .toList();
         } catch (StackOverflowError _) {
@@ -93,19 +112,14 @@ final class JsonCheck {
 
     /// Each list is a conjunction. The locations of the result are relative.
     private List<Incompatibility> compare(List<JsonNode> reader, List<JsonNode> writer) {
-        var problems =
-                compare(
-                        readers.constraints(JsonConstraints.NONE, reader),
-                        writers.constraints(JsonConstraints.NONE, writer));
-        // Some keywords can be compared only with themselves.
-        boolean isUnchanged =
-                !problems.isEmpty()
-                        && reader.size() == 1
-                        && writer.stream()
-                                .anyMatch(each ->
-                                        readerSchema.isEquivalent(
-                                                reader.getFirst(), writerSchema, each, deadline));
-        return isUnchanged ? List.of() : problems;
+        if (reader.size() == 1
+                && writer.stream()
+                        .anyMatch(each -> equivalence.areEqual(reader.getFirst(), each))) {
+            return List.of();
+        }
+        return compare(
+                readers.constraints(JsonConstraints.NONE, reader),
+                writers.constraints(JsonConstraints.NONE, writer));
     }
 
     private boolean accepts(JsonNode reader, JsonNode writer) {
@@ -113,8 +127,10 @@ final class JsonCheck {
     }
 
     private boolean isAcceptedBy(JsonNode reader, JsonNode writer) {
-        return new JsonCheck(writerSchema, readerSchema, deadline, results, !isReversed)
-                .accepts(/* reader= */ writer, /* writer= */ reader);
+        if (reversed == null) {
+            reversed = new JsonCheck(this);
+        }
+        return reversed.accepts(/* reader= */ writer, /* writer= */ reader);
     }
 
     private List<Incompatibility> compare(JsonConstraints reader, JsonConstraints writer) {
@@ -122,7 +138,10 @@ final class JsonCheck {
         if (writer.types().isEmpty() || reader.equals(JsonConstraints.NONE)) {
             return List.of();
         }
-        var pair = new Pair(reader.key(results::idOf), writer.key(results::idOf), isReversed);
+        var key = new StringBuilder(isReversed ? "<" : ">");
+        reader.appendKey(key, equivalence::idOf);
+        writer.appendKey(key, equivalence::idOf);
+        var pair = key.toString();
         var known = results.failed.get(pair);
         if (known != null) {
             return known;
@@ -134,247 +153,214 @@ final class JsonCheck {
         if (++results.depth > DEPTH_MAX || assumedBefore + results.failed.size() > PAIRS_MAX) {
             throw tooComplex();
         }
-        var problems =
-                compareNew(reader, writer).stream()
-                        .distinct()
-                        .limit(Incompatibility.REPORTED_MAX)
-                        .toList();
+        long listBytes = (long) ENTRY_BYTES * (reader.size() + writer.size());
+        deadline.hold(listBytes + ENTRY_BYTES + pair.length());
+        var problems = compareNew(withoutPartsOf(writer, reader), writer);
+        deadline.release(listBytes);
         results.depth--;
         if (!problems.isEmpty()) {
-            while (results.assumed.size() > assumedBefore) {
-                results.assumed.removeLast();
+            while (results.assumed.size() > assumedBefore + 1) {
+                deadline.release(ENTRY_BYTES + results.assumed.removeLast().length());
             }
+            results.assumed.removeLast();
+            problems.forEach(each ->
+                    deadline.hold(
+                            ENTRY_BYTES + 2L * each.location().length() + each.rule().length()));
             results.failed.put(pair, problems);
         }
         return problems;
     }
 
-    private List<Incompatibility> compareNew(JsonConstraints reader, JsonConstraints writer) {
-        var problems = new ArrayList<Incompatibility>();
-        if (!writer.choices().isEmpty()) {
-            for (var branch : writer.choices().getFirst()) {
-                problems.addAll(
-                        compare(
-                                reader,
-                                writers.constraints(writer.withoutFirstChoice(), List.of(branch))));
-            }
-            return problems;
+    private JsonConstraints withoutPartsOf(JsonConstraints writer, JsonConstraints reader) {
+        var written = equivalence.new Index();
+        for (var schema : writer.keywords()) {
+            written.add(schema);
+            JsonKeywords.CHOICES.stream()
+                    .filter(schema::has)
+                    .map(schema::get)
+                    .forEach(written::add);
         }
+        return new JsonConstraints(
+                reader.keywords().stream().filter(each -> !written.contains(each)).toList(),
+                reader.choices().stream().filter(each -> !written.contains(each)).toList(),
+                reader.types());
+    }
+
+    /// The combinations of the writer's branches are exponential in number, and most parts of a
+    /// reader depend on none of its choices, or on one.
+    private List<Incompatibility> compareNew(JsonConstraints reader, JsonConstraints writer) {
+        // Without its branches, the writer would seem to lack their properties, which is then no
+        // problem.
+        for (int i = 0;
+                objects.isLenient() && reader.size() > 0 && i < writer.choices().size();
+                i++) {
+            if (writers.hasMembers(writer.choices().get(i))) {
+                var choices = new ArrayList<>(writer.choices());
+                Collections.swap(choices, 0, i);
+                return compareEachBranch(reader, writer.withChoices(choices));
+            }
+        }
+        var unproven = new ArrayList<JsonConstraints>();
+        try (var guarantees =
+                new JsonGuarantees(writer.withChoices(List.of()), writers, deadline)) {
+            var bounds = new JsonBounds(guarantees, deadline);
+            if (writer.choices().isEmpty()) {
+                return compareKeywords(reader, guarantees, bounds);
+            }
+            for (var part : reader.split()) {
+                if (!compareKeywords(part, guarantees, bounds).isEmpty()) {
+                    unproven.add(part);
+                }
+            }
+        }
+        if (writer.choices().size() == 1 && !unproven.isEmpty()) {
+            return compareEachBranch(reader, writer);
+        }
+        for (var part : unproven) {
+            var problems = compareCombinations(part, writer);
+            if (!problems.isEmpty()) {
+                return problems;
+            }
+        }
+        return List.of();
+    }
+
+    private List<Incompatibility> compareCombinations(
+            JsonConstraints reader, JsonConstraints writer) {
+        // If there is a problem, all first or all last branches mostly have it.
+        for (boolean isFirst : List.of(true, false)) {
+            var taken =
+                    writer.choices().stream()
+                            .map(each -> each.get(isFirst ? 0 : each.size() - 1))
+                            .toList();
+            var problems =
+                    compare(reader, writers.constraints(writer.withChoices(List.of()), taken));
+            if (!problems.isEmpty()) {
+                return problems;
+            }
+        }
+        for (var choice : writer.choices()) {
+            if (compareEachBranch(reader, writer.withChoices(List.of(choice))).isEmpty()) {
+                return List.of();
+            }
+        }
+        return compareEachBranch(reader, writer);
+    }
+
+    /// Returns the problems of the first branch of the writer's first choice that has any.
+    private List<Incompatibility> compareEachBranch(
+            JsonConstraints reader, JsonConstraints writer) {
+        var rest = writer.withChoices(writer.choices().subList(1, writer.choices().size()));
+        for (var branch : writer.choices().getFirst()) {
+            var problems = compare(reader, writers.constraints(rest, List.of(branch)));
+            if (!problems.isEmpty()) {
+                return problems;
+            }
+        }
+        return List.of();
+    }
+
+    private List<Incompatibility> compareKeywords(
+            JsonConstraints reader, JsonGuarantees writer, JsonBounds bounds) {
+        var problems = new JsonProblems();
         if (!reader.types().containsAll(writer.types())) {
-            return List.of(problem(typeRule(reader, writer)));
+            problems.add(typeRule(reader.types(), writer.types()));
+            return problems.toList();
         }
         for (var keywords : reader.keywords()) {
-            deadline.step(
-                    keywords.path("enum").size()
-                            + writer.all("enum").mapToInt(JsonNode::size).sum());
-            JsonBounds.violations(keywords, writer).forEach(rule -> problems.add(problem(rule)));
+            deadline.step(10);
+            bounds.violations(keywords).forEach(problems::add);
             if (writer.types().contains("object")) {
-                readers.objectViews(keywords, hasSameBranches(keywords, writer))
-                        .forEach(view -> compareObjects(view, writer, problems));
+                objects.compare(keywords, writer, problems);
             }
             if (writer.types().contains("array")) {
                 compareArrays(keywords, writer, problems);
             }
             compareConditions(keywords, writer, problems);
+            if (problems.isFull()) {
+                return problems.toList();
+            }
         }
         for (var choice : reader.choices()) {
-            writer.types()
-                    .forEach(type -> problems.addAll(compareBranches(choice, writer.only(type))));
+            for (var type : new TreeSet<>(writer.types())) {
+                problems.addWithin("", compareBranches(choice, writer.constraints().only(type)));
+            }
         }
-        return problems;
+        return problems.toList();
     }
 
-    /// A branch that fails evaluates no property, so the reader's branches count only if they have
-    /// decided the same for the writer.
-    private boolean hasSameBranches(JsonNode reader, JsonConstraints writer) {
-        return reader.has("unevaluatedProperties")
-                && writer.keywords().stream()
-                        .anyMatch(each ->
-                                each.has("unevaluatedProperties")
-                                        && JsonMembers.APPLICATORS.stream()
-                                                .allMatch(keyword ->
-                                                        readerSchema.isEquivalent(
-                                                                reader.path(keyword),
-                                                                writerSchema,
-                                                                each.path(keyword),
-                                                                deadline)));
-    }
-
-    private static String typeRule(JsonConstraints reader, JsonConstraints writer) {
-        if (reader.types().isEmpty()) {
+    private static String typeRule(Set<String> reader, Set<String> writer) {
+        if (reader.isEmpty()) {
             return "The reader allows no value here, but the writer does.";
         }
-        var missing = new TreeSet<>(writer.types());
-        missing.removeAll(reader.types());
+        var missing = new TreeSet<>(writer);
+        missing.removeAll(reader);
         return "The writer allows %s, and the reader does not."
                 .formatted(String.join(", ", missing));
     }
 
     /// If only one branch has the writer's type, its problems are the most useful result.
     private List<Incompatibility> compareBranches(JsonNode choice, JsonConstraints writer) {
-        var failures = new ArrayList<List<Incompatibility>>();
-        for (var node : choice) {
-            var branch = readers.constraints(JsonConstraints.NONE, List.of(node));
+        var known =
+                branches.computeIfAbsent(
+                        choice,
+                        _ -> {
+                            deadline.hold((long) ENTRY_BYTES * (2 + choice.size()));
+                            var index = equivalence.new Index();
+                            choice.forEach(each -> index.add(readers.replacementOf(each)));
+                            return new Branches(index);
+                        });
+        if (writer.keywords().stream().anyMatch(known.index::contains)) {
+            return List.of();
+        }
+        List<Incompatibility> failure = List.of();
+        int failures = 0;
+        for (int i = 0, start = known.next; i < choice.size(); i++) {
+            int position = (start + i) % choice.size();
+            var branch = readers.constraints(JsonConstraints.NONE, List.of(choice.get(position)));
             if (branch.types().containsAll(writer.types())) {
-                failures.add(compare(branch, writer));
-                if (failures.getLast().isEmpty()) {
-                    return List.of();
+                failure = compare(branch, writer);
+                failures++;
+                if (failure.isEmpty()) {
+                    known.next = position;
+                    return failure;
                 }
             }
         }
-        return failures.size() == 1
-                ? failures.getFirst()
+        return failures == 1
+                ? failure
                 : List.of(
-                        problem(
+                        new Incompatibility(
+                                "",
                                 "No branch of the reader's anyOf or oneOf accepts the writer's %s."
                                         .formatted(writer.types().iterator().next())));
     }
 
-    private void compareObjects(
-            JsonNode reader, JsonConstraints writer, List<Incompatibility> problems) {
-        var views =
-                writer.keywords().stream()
-                        .flatMap(each -> writers.objectViews(each, true).stream())
-                        .toList();
-        var required = namesIn(writer.all("required"));
-        for (var name : namesIn(Stream.of(reader.path("required")))) {
-            if (!required.contains(name) && !reader.path("properties").path(name).has("default")) {
-                problems.add(
-                        new Incompatibility(
-                                "." + name,
-                                "The reader requires this property and has no default for it, but the writer may omit it."));
+    private void compareArrays(JsonNode reader, JsonGuarantees writer, JsonProblems problems) {
+        var keywords = List.of("items", "prefixItems", "unevaluatedItems");
+        if (keywords.stream().anyMatch(reader::has)) {
+            var schemas = keywords.stream().flatMap(writer::having).toList();
+            int length =
+                    Stream.concat(Stream.of(reader), schemas.stream())
+                            .mapToInt(each -> JsonMembers.tuple(each).size())
+                            .max()
+                            .orElse(0);
+            for (int i = 0; i <= length && !problems.isFull(); i++) {
+                int index = i;
+                var written = schemas.stream().map(each -> writers.ofItem(each, index)).toList();
+                problems.addWithin(
+                        i < length ? "[" + i + "]" : "[]",
+                        compare(List.of(readers.ofItem(reader, i)), written));
             }
-        }
-        var names = new LinkedHashSet<String>();
-        Stream.concat(Stream.of(reader), views.stream())
-                .forEach(view -> view.path("properties").fieldNames().forEachRemaining(names::add));
-        for (var name : names) {
-            var written =
-                    views.stream()
-                            .flatMap(view -> writers.ofProperty(view, name).stream())
-                            .toList();
-            var read = readers.ofProperty(reader, name);
-            var found = compare(read, written);
-            if (!found.isEmpty()
-                    && views.stream().noneMatch(view -> view.path("properties").has(name))
-                    && written.stream().allMatch(JsonNode::booleanValue)) {
-                found =
-                        List.of(
-                                problem(
-                                        "The writer's object is open, so it may have written this property with any value, and the reader restricts it. To add optional properties later, start with \"additionalProperties\": false."));
-            } else if (!found.isEmpty()
-                    && !reader.path("properties").has(name)
-                    && read.equals(List.of(BooleanNode.FALSE))) {
-                found =
-                        List.of(
-                                problem(
-                                        "The writer may write this property, but the reader lacks it and allows no additional properties."));
-            }
-            addWithin("." + name, found, problems);
-        }
-        if (Stream.concat(views.stream(), Stream.of(BooleanNode.TRUE))
-                .noneMatch(view -> acceptsOtherProperties(reader, view))) {
-            problems.add(
-                    problem(
-                            "The reader's additionalProperties or patternProperties reject properties that the writer allows."));
-        }
-        if (reader.has("propertyNames")
-                && writer.all("propertyNames")
-                        .noneMatch(each -> accepts(reader.get("propertyNames"), each))) {
-            problems.add(
-                    problem("The reader's propertyNames rejects names that the writer allows."));
-        }
-        compareDependencies(reader, writer, problems);
-    }
-
-    /// Compares the schemas of the properties that neither side names.
-    private boolean acceptsOtherProperties(JsonNode reader, JsonNode writer) {
-        var readerPatterns = reader.path("patternProperties");
-        var writerPatterns = writer.path("patternProperties");
-        var unmatched = new ArrayList<>(List.of(JsonMembers.additional(writer)));
-        writerPatterns.properties().stream()
-                .filter(each -> !readerPatterns.has(each.getKey()))
-                .forEach(each -> unmatched.add(each.getValue()));
-        for (var pattern : readerPatterns.properties()) {
-            var written =
-                    writerPatterns.has(pattern.getKey())
-                            ? Stream.of(writerPatterns.get(pattern.getKey()))
-                            : Stream.concat(
-                                    Stream.of(JsonMembers.additional(writer)),
-                                    writerPatterns.valueStream());
-            if (!written.allMatch(each -> accepts(pattern.getValue(), each))) {
-                return false;
-            }
-        }
-        return unmatched.stream().allMatch(each -> accepts(JsonMembers.additional(reader), each));
-    }
-
-    private void compareDependencies(
-            JsonNode reader, JsonConstraints writer, List<Incompatibility> problems) {
-        var keywords = List.of("dependencies", "dependentRequired", "dependentSchemas");
-        for (var dependency :
-                keywords.stream()
-                        .flatMap(keyword -> reader.path(keyword).propertyStream())
-                        .toList()) {
-            var written =
-                    keywords.stream()
-                            .flatMap(writer::all)
-                            .map(each -> each.path(dependency.getKey()))
-                            .toList();
-            boolean isImplied =
-                    dependency.getValue().isArray()
-                            ? namesIn(
-                                            Stream.concat(
-                                                    written.stream().filter(JsonNode::isArray),
-                                                    writer.all("required")))
-                                    .containsAll(namesIn(Stream.of(dependency.getValue())))
-                            : compare(
-                                            List.of(dependency.getValue()),
-                                            written.stream()
-                                                    .filter(each ->
-                                                            each.isObject() || each.isBoolean())
-                                                    .toList())
-                                    .isEmpty();
-            if (!isImplied) {
-                problems.add(
-                        new Incompatibility(
-                                "." + dependency.getKey(),
-                                "The reader has a dependency of this property that the writer may violate."));
-            }
-        }
-    }
-
-    private static Set<String> namesIn(Stream<JsonNode> arrays) {
-        return arrays.flatMap(JsonNode::valueStream)
-                .map(JsonNode::asText)
-                .collect(Collectors.toCollection(LinkedHashSet::new));
-    }
-
-    private void compareArrays(
-            JsonNode reader, JsonConstraints writer, List<Incompatibility> problems) {
-        int length =
-                Stream.concat(Stream.of(reader), writer.keywords().stream())
-                        .mapToInt(each -> JsonMembers.tuple(each).size())
-                        .max()
-                        .orElse(0);
-        for (int i = 0; i <= length; i++) {
-            int index = i;
-            var written =
-                    writer.keywords().stream().map(each -> writers.ofItem(each, index)).toList();
-            addWithin(
-                    i < length ? "[" + i + "]" : "[]",
-                    compare(List.of(readers.ofItem(reader, i)), written),
-                    problems);
         }
         if (reader.has("contains")
-                && writer.keywords().stream().noneMatch(each -> impliesContains(reader, each))) {
-            problems.add(problem("The reader's contains rejects arrays that the writer allows."));
+                && writer.having("contains").noneMatch(each -> impliesContains(reader, each))) {
+            problems.add("The reader's contains rejects arrays that the writer allows.");
         }
     }
 
     private boolean impliesContains(JsonNode reader, JsonNode writer) {
-        return writer.has("contains")
-                && accepts(reader.get("contains"), writer.get("contains"))
+        return accepts(reader.get("contains"), writer.get("contains"))
                 && writer.path("minContains").asDouble(1) >= reader.path("minContains").asDouble(1)
                 && (!reader.has("maxContains")
                         || (writer.path("maxContains").asDouble(Double.MAX_VALUE)
@@ -382,8 +368,7 @@ final class JsonCheck {
                                 && isAcceptedBy(reader.get("contains"), writer.get("contains"))));
     }
 
-    private void compareConditions(
-            JsonNode reader, JsonConstraints writer, List<Incompatibility> problems) {
+    private void compareConditions(JsonNode reader, JsonGuarantees writer, JsonProblems problems) {
         if (reader.has("oneOf")
                 && writer.all("oneOf").findAny().isEmpty()
                 && writer.all("anyOf").anyMatch(each -> each.size() > 1)) {
@@ -399,25 +384,22 @@ final class JsonCheck {
                             .toList();
             if (Set.copyOf(types).size() < types.size()) {
                 problems.add(
-                        problem(
-                                "A value of the writer's anyOf may match several branches of the reader's oneOf."));
+                        "A value of the writer's anyOf may match several branches of the reader's oneOf.");
             }
         }
         if (reader.has("not")
                 && writer.all("not").noneMatch(each -> isAcceptedBy(reader.get("not"), each))) {
-            problems.add(problem("The reader's not excludes values that the writer allows."));
+            problems.add("The reader's not excludes values that the writer allows.");
         }
         if (reader.has("if")
-                && writer.keywords().stream().noneMatch(each -> impliesCondition(reader, each))) {
+                && writer.having("if").noneMatch(each -> impliesCondition(reader, each))) {
             problems.add(
-                    problem(
-                            "The reader's if, then and else reject values that the writer allows. The condition must stay."));
+                    "The reader's if, then and else reject values that the writer allows. The condition must stay.");
         }
     }
 
     private boolean impliesCondition(JsonNode reader, JsonNode writer) {
-        return writer.has("if")
-                && accepts(reader.get("if"), writer.get("if"))
+        return accepts(reader.get("if"), writer.get("if"))
                 && isAcceptedBy(reader.get("if"), writer.get("if"))
                 && Stream.of("then", "else")
                         .filter(reader::has)
@@ -427,17 +409,5 @@ final class JsonCheck {
                                         writer.has(branch)
                                                 ? writer.get(branch)
                                                 : BooleanNode.TRUE));
-    }
-
-    private static void addWithin(
-            String location, List<Incompatibility> found, List<Incompatibility> problems) {
-        found.forEach(each ->
-                problems.add(
-                        new Incompatibility(
-                                Incompatibility.within(location, each.location()), each.rule())));
-    }
-
-    private static Incompatibility problem(String rule) {
-        return new Incompatibility("", rule);
     }
 }

@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,7 +15,6 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /// A JSON Schema as a conjunction: a value must meet all `keywords`, and one branch of each choice.
 /// `$ref` and `allOf` have been expanded.
@@ -29,21 +27,28 @@ record JsonConstraints(List<JsonNode> keywords, List<JsonNode> choices, Set<Stri
     static final JsonConstraints NONE =
             new JsonConstraints(List.of(), List.of(), JsonKeywords.TYPES);
 
-    /// Nodes count by their identity, because an equal `$ref` may have another target.
-    record Key(List<Integer> keywords, List<Integer> choices, Set<String> types) {}
+    int size() {
+        return keywords.size() + choices.size();
+    }
 
-    Key key(ToIntFunction<JsonNode> ids) {
-        return new Key(
-                keywords.stream().map(ids::applyAsInt).toList(),
-                choices.stream().map(ids::applyAsInt).toList(),
-                types);
+    /// Nodes count by their identity, because an equal `$ref` may have another target.
+    void appendKey(StringBuilder key, ToIntFunction<JsonNode> ids) {
+        keywords.forEach(each -> key.append(ids.applyAsInt(each)).append(','));
+        choices.forEach(each -> key.append(ids.applyAsInt(each)).append(';'));
+        int bits = 0;
+        for (var type : JsonKeywords.TYPES) {
+            bits = 2 * bits + (types.contains(type) ? 1 : 0);
+        }
+        key.append(bits).append('.');
     }
 
     JsonConstraints and(List<JsonNode> schemas, JsonReferences references, Deadline deadline) {
+        deadline.step(size());
         var newKeywords = new ArrayList<>(keywords);
         var newChoices = new ArrayList<>(choices);
         var newTypes = new TreeSet<>(types);
-        var visited = Collections.newSetFromMap(new IdentityHashMap<JsonNode, Boolean>());
+        var visited =
+                Collections.newSetFromMap(new IdentityHashMap<JsonNode, Boolean>(keywords.size()));
         visited.addAll(keywords);
         for (var pending = new ArrayDeque<>(schemas); !pending.isEmpty(); ) {
             deadline.step();
@@ -53,9 +58,9 @@ record JsonConstraints(List<JsonNode> keywords, List<JsonNode> choices, Set<Stri
             }
             Optional.ofNullable(references.targetOf(schema)).ifPresent(pending::add);
             if (!references.isReplaced(schema)) {
-                newTypes.retainAll(typesOf(schema));
+                newTypes.retainAll(typesOf(schema, deadline));
                 schema.path("allOf").forEach(pending::add);
-                Stream.of("anyOf", "oneOf")
+                JsonKeywords.CHOICES.stream()
                         .filter(schema::has)
                         .map(schema::get)
                         .forEach(newChoices::add);
@@ -64,43 +69,37 @@ record JsonConstraints(List<JsonNode> keywords, List<JsonNode> choices, Set<Stri
                 }
             }
         }
-        return new JsonConstraints(newKeywords, newChoices, newTypes);
+        return new JsonConstraints(
+                newKeywords,
+                newChoices,
+                newChoices.stream().anyMatch(JsonNode::isEmpty) ? Set.of() : newTypes);
     }
 
-    JsonConstraints withoutFirstChoice() {
-        return new JsonConstraints(keywords, choices.subList(1, choices.size()), types);
+    JsonConstraints withChoices(List<JsonNode> others) {
+        return new JsonConstraints(keywords, others, types);
     }
 
     JsonConstraints only(String type) {
         return new JsonConstraints(keywords, choices, Set.of(type));
     }
 
-    /// Returns the values of a keyword.
-    Stream<JsonNode> all(String keyword) {
-        return keywords.stream().filter(each -> each.has(keyword)).map(each -> each.get(keyword));
+    /// Returns the members of the conjunction.
+    List<JsonConstraints> split() {
+        var parts = new ArrayList<>(List.of(new JsonConstraints(List.of(), List.of(), types)));
+        keywords.forEach(each ->
+                parts.add(new JsonConstraints(List.of(each), List.of(), JsonKeywords.TYPES)));
+        choices.forEach(each -> parts.add(NONE.withChoices(List.of(each))));
+        return parts;
     }
 
-    /// Returns the values to which `enum` or `const` limits a schema, or null.
-    static @Nullable List<JsonNode> valuesOf(JsonNode schema) {
-        return schema.has("const")
-                ? List.of(schema.get("const"))
-                : schema.has("enum") ? schema.get("enum").valueStream().toList() : null;
-    }
-
-    static String typeOf(JsonNode value) {
-        if (value.isNumber()) {
-            return value.decimalValue().stripTrailingZeros().scale() <= 0 ? "integer" : "number";
-        }
-        return value.getNodeType().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static Set<String> typesOf(JsonNode schema) {
+    private static Set<String> typesOf(JsonNode schema, Deadline deadline) {
         if (schema.isBoolean() && !schema.asBoolean()) {
             return Set.of();
         }
         var types = new HashSet<>(JsonKeywords.TYPES);
         var declared = schema.path("type");
         if (!declared.isMissingNode()) {
+            deadline.step(declared.size());
             types.retainAll(
                     (declared.isArray() ? declared.valueStream() : Stream.of(declared))
                             .map(JsonNode::asText)
@@ -109,10 +108,12 @@ record JsonConstraints(List<JsonNode> keywords, List<JsonNode> choices, Set<Stri
                 types.add("integer");
             }
         }
-        var values = valuesOf(schema);
+        var values = JsonValue.listedIn(schema);
         if (values != null) {
             types.retainAll(
-                    values.stream().map(JsonConstraints::typeOf).collect(Collectors.toSet()));
+                    values.stream()
+                            .map(each -> JsonValue.typeOf(each, deadline))
+                            .collect(Collectors.toSet()));
         }
         return types;
     }

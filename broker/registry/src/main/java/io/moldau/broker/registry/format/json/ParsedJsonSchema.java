@@ -3,32 +3,54 @@ package io.moldau.broker.registry.format.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.Incompatibility;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.format.JsonTrees;
 import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.proto.registry.SchemaType;
-import java.util.ArrayDeque;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /// A JSON Schema of the drafts 4 to 2020-12. Its canonical text has no white space.
+///
+/// Any JSON can be imported and looked up. Only validation and checks need a well-formed schema.
 @NullMarked
-public record ParsedJsonSchema(String canonicalText, JsonNode root, JsonReferences references)
-        implements ParsedSchema {
-    private static final Set<String> ANNOTATIONS = Set.of("title", "description", "$comment");
+public final class ParsedJsonSchema implements ParsedSchema {
+    private final String canonicalText;
+    private final JsonNode root;
+
+    /// Throws [InvalidSchemaException] if the schema is malformed.
+    private final Supplier<JsonReferences> references;
+
+    private ParsedJsonSchema(
+            String canonicalText, JsonNode root, Supplier<JsonReferences> references) {
+        this.canonicalText = canonicalText;
+        this.root = root;
+        this.references = references;
+    }
 
     public static ParsedJsonSchema parse(
             String text, SequencedMap<String, String> references, Deadline deadline) {
-        deadline.hold(3 * JsonTrees.treeBytes(text));
-        var root = JsonTrees.parse(text);
-        return new ParsedJsonSchema(
-                root.toString(), root, new JsonReferences(root, references, deadline));
+        JsonTrees.hold(text, deadline);
+        var root = JsonTrees.parseSchema(text);
+        var canonicalText = root.toString();
+        deadline.check();
+        var documents = new JsonDocuments(root, references, deadline);
+        try {
+            var resolved = new JsonReferences(documents, deadline);
+            return new ParsedJsonSchema(canonicalText, root, () -> resolved);
+        } catch (InvalidSchemaException malformed) {
+            return new ParsedJsonSchema(
+                    canonicalText,
+                    root,
+                    () -> {
+                        throw malformed;
+                    });
+        }
     }
 
     @Override
@@ -37,10 +59,8 @@ public record ParsedJsonSchema(String canonicalText, JsonNode root, JsonReferenc
     }
 
     @Override
-    public List<Incompatibility> problemsReading(ParsedSchema writer, Deadline deadline) {
-        return writer instanceof ParsedJsonSchema json
-                ? new JsonCheck(this, json, deadline).run()
-                : ParsedSchema.super.problemsReading(writer, deadline);
+    public String canonicalText() {
+        return canonicalText;
     }
 
     @Override
@@ -48,52 +68,35 @@ public record ParsedJsonSchema(String canonicalText, JsonNode root, JsonReferenc
         return JsonTrees.sorted(JsonTrees.parse(canonicalText)).toString();
     }
 
-    /// Returns true if a part of this schema and one of another differ only in annotations, as do
-    /// the parts that they refer to.
-    boolean isEquivalent(JsonNode own, ParsedJsonSchema other, JsonNode theirs, Deadline deadline) {
-        var followed = new IdentityHashMap<JsonNode, JsonNode>();
-        for (var pending = new ArrayDeque<>(List.of(List.of(own, theirs))); !pending.isEmpty(); ) {
-            deadline.step();
-            var first = pending.element().getFirst();
-            var second = pending.remove().getLast();
-            if (first.isObject() && second.isObject() && names(first).equals(names(second))) {
-                for (var name : names(first)) {
-                    if ((name.equals("enum") || name.equals("const"))
-                            && !first.get(name).equals(second.get(name))) {
-                        return false;
-                    }
-                    pending.add(List.of(first.get(name), second.get(name)));
-                }
-            } else if (first.isArray() && second.isArray() && first.size() == second.size()) {
-                IntStream.range(0, first.size())
-                        .forEach(i -> pending.add(List.of(first.get(i), second.get(i))));
-            } else if (!first.equals(second) || first.isContainerNode()) {
-                return false;
-            }
-            var target = references.targetOf(first);
-            var otherTarget = other.references.targetOf(second);
-            if (references.isReplaced(first) != other.references.isReplaced(second)) {
-                return false;
-            }
-            if (target != null
-                    && otherTarget != null
-                    && !isSame(followed.put(target, otherTarget), otherTarget)) {
-                pending.add(List.of(target, otherTarget));
-            }
-        }
-        return true;
+    @Override
+    public void validate(boolean isStrict, Deadline deadline) {
+        var _ = references.get();
     }
 
-    @SuppressWarnings("ReferenceEquality")
-    private static boolean isSame(@Nullable JsonNode first, JsonNode second) {
-        return first == second;
-    }
-
-    private static Set<String> names(JsonNode object) {
-        return object.propertyStream()
-                .filter(each ->
-                        !(ANNOTATIONS.contains(each.getKey()) && each.getValue().isTextual()))
+    @Override
+    public Set<String> topLevelFields() {
+        return root.path("properties")
+                .propertyStream()
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public List<Incompatibility> problemsReading(ParsedSchema writer, Deadline deadline) {
+        return problems(writer, false, deadline);
+    }
+
+    @Override
+    public List<Incompatibility> problemsReadingLeniently(ParsedSchema writer, Deadline deadline) {
+        return problems(writer, true, deadline);
+    }
+
+    private List<Incompatibility> problems(
+            ParsedSchema writer, boolean isLenient, Deadline deadline) {
+        return writer instanceof ParsedJsonSchema json
+                ? deadline.scoped(() ->
+                        new JsonCheck(references.get(), json.references.get(), isLenient, deadline)
+                                .run(root, json.root))
+                : ParsedSchema.super.problemsReading(writer, deadline);
     }
 }
