@@ -59,7 +59,7 @@ public final class FuzzCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "TARGET",
             description =
-                    "Fuzz only these targets: batches, requests, handshakes, leader-frames, follower-frames, admin-api, import, schemas, record-tools, stored-objects, store-responses.")
+                    "Fuzz only these targets: batches, requests, handshakes, leader-frames, follower-frames, admin-api, import, schemas, registry, record-tools, stored-objects, store-responses.")
     private List<String> only = List.of();
 
     @Override

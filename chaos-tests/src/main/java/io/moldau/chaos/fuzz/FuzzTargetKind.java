@@ -2,6 +2,7 @@ package io.moldau.chaos.fuzz;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 
 /// The components that the fuzzer can test.
@@ -14,6 +15,7 @@ enum FuzzTargetKind {
     ADMIN_API,
     IMPORT,
     SCHEMAS,
+    REGISTRY,
     RECORD_TOOLS,
     STORED_OBJECTS,
     STORE_RESPONSES;
@@ -34,6 +36,7 @@ enum FuzzTargetKind {
             case ADMIN_API -> new AdminApiFuzzTarget(directory);
             case IMPORT -> new ImportFuzzTarget(directory);
             case SCHEMAS -> new ParserFuzzTarget(SchemaSamples.all());
+            case REGISTRY -> new TimeLimit(new RegistryFuzzTarget(1 << 20, Duration.ofSeconds(5)));
             case RECORD_TOOLS -> new ParserFuzzTarget(RecordToolSamples.all());
             case STORED_OBJECTS -> new TimeLimit(new ParserFuzzTarget(StoredObjectSamples.all()));
             case STORE_RESPONSES -> new TimeLimit(new StoreResponseFuzzTarget());

@@ -63,7 +63,7 @@ record ParserFuzzTarget(List<Sample> samples) implements FuzzTarget {
     }
 
     /// Most changes of single bytes in a text are syntax errors, which end the parsing early.
-    private static byte[] withOtherToken(byte[] content, Random random) {
+    static byte[] withOtherToken(byte[] content, Random random) {
         var text = new String(content, ISO_8859_1);
         var tokens = TOKEN.matcher(text).results().toList();
         if (tokens.isEmpty()) {

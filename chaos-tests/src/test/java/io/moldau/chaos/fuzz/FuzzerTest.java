@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -160,6 +161,15 @@ class FuzzerTest {
             assertThat(fuzzer.run(NO_DEADLINE, inputs)).isEmpty();
             assertThat(fuzzer.corpusSize()).isGreaterThan(5);
         }
+    }
+
+    @Test
+    void registryEndsEveryParseAndCheck() {
+        var target = new RegistryFuzzTarget(2_000, Duration.ofMillis(100));
+        var fuzzer = new Fuzzer(target, Corpus.open(directory), SEED);
+
+        assertThat(fuzzer.run(NO_DEADLINE, Long.getLong("fuzz.inputs", 150))).isEmpty();
+        assertThat(fuzzer.corpusSize()).isGreaterThan(10);
     }
 
     @Test
