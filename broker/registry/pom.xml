@@ -14,5 +14,6 @@
   <dependencies>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-admin</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-records</artifactId></dependency>
+    <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId></dependency>
   </dependencies>
 </project>

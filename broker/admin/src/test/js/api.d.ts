@@ -367,6 +367,11 @@ declare namespace Api {
     value: string | null;
     source: string;
   }
+  interface ContractEntry {
+    kind: string;
+    name: string;
+    value: string;
+  }
   interface DeadLetterEntry {
     partition: number;
     offset: string;
@@ -821,6 +826,7 @@ declare namespace Api {
     type: string;
     schema: string;
     references: Array<SchemaReference>;
+    contract: Array<ContractEntry>;
     difference: SchemaDifference | null;
   }
   interface SubjectSummary {

@@ -125,16 +125,15 @@ abstract class SchemaFileCommand extends RegistryCommand {
         int run(ListenerRegistry registry) {
             var client = new RegistryClient(registry);
             var name = RegistryClient.segment(subject);
-            var result =
-                    (Map<?, ?>)
-                            client.send(
-                                    "POST",
-                                    "compatibility/subjects/%s/versions?verbose=true&normalize=%s"
-                                            .formatted(name, normalizes),
-                                    body());
+            var path =
+                    "compatibility/subjects/%s/versions?normalize=%s".formatted(name, normalizes);
+            var result = (Map<?, ?>) client.send("POST", path + "&verbose=true", body());
             var problems =
                     ((List<?>) Objects.requireNonNull(result.get("messages")))
                             .stream().map(String::valueOf).toList();
+            if (!problems.isEmpty() && problems.getFirst().startsWith("Invalid schema")) {
+                throw CliException.failure(Table.printable(problems.getFirst()));
+            }
             var level =
                     String.valueOf(
                             ((Map<?, ?>)

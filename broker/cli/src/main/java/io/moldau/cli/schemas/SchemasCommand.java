@@ -126,6 +126,12 @@ public final class SchemasCommand extends CommandGroup {
                 description = "the id that a record names, instead of a subject")
         private @Nullable Integer id;
 
+        @Option(
+                names = "--context",
+                paramLabel = "CONTEXT",
+                description = "the context of the id (default: the default context)")
+        private String context = "";
+
         @Override
         int run(ListenerRegistry registry) {
             var detail = registry.call(ApiRoutes.SUBJECT, selected(registry));
@@ -149,6 +155,19 @@ public final class SchemasCommand extends CommandGroup {
                                                         "version",
                                                         each.version())))
                                 .toList());
+                fields.put(
+                        "contract",
+                        detail.contract().stream()
+                                .map(each ->
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "kind",
+                                                        each.kind(),
+                                                        "name",
+                                                        each.name(),
+                                                        "value",
+                                                        each.value())))
+                                .toList());
                 fields.put("schema", detail.schema());
                 printJson(fields);
                 return ExitStatus.OK;
@@ -170,6 +189,11 @@ public final class SchemasCommand extends CommandGroup {
                                                             each.name(),
                                                             each.subject(),
                                                             each.version()))));
+            for (var each : detail.contract()) {
+                printNotice(
+                        Table.printable(
+                                "%s %s: %s".formatted(each.kind(), each.name(), each.value())));
+            }
             printLines(detail.schema().lines().toList());
             return ExitStatus.OK;
         }
@@ -177,6 +201,10 @@ public final class SchemasCommand extends CommandGroup {
         private SubjectRequest selected(ListenerRegistry registry) {
             if ((id == null) == (subject == null)) {
                 throw CliException.usage("Name either a subject or --id.");
+            }
+            if (subject != null && !context.isEmpty()) {
+                throw CliException.usage(
+                        "--context is for --id. Name a subject as :.CONTEXT:SUBJECT.");
             }
             if (subject != null) {
                 return new SubjectRequest(subject, version, null);
@@ -186,7 +214,15 @@ public final class SchemasCommand extends CommandGroup {
                             new RegistryClient(registry)
                                     .send(
                                             "GET",
-                                            "schemas/ids/%s/versions?deleted=true".formatted(id),
+                                            "schemas/ids/%s/versions?deleted=true&subject=%s"
+                                                    .formatted(
+                                                            id,
+                                                            RegistryClient.segment(
+                                                                    ":."
+                                                                            + context.replaceAll(
+                                                                                    "^:?\\.?|:$",
+                                                                                    "")
+                                                                            + ":")),
                                             null);
             if (uses.isEmpty()) {
                 throw CliException.failure(
@@ -287,7 +323,7 @@ public final class SchemasCommand extends CommandGroup {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "SUBJECT",
-                description = "default: the level of all subjects that have none")
+                description = "or a context as :.NAME: (default: the level of the default context)")
         private @Nullable String subject;
 
         @Option(
@@ -305,6 +341,7 @@ public final class SchemasCommand extends CommandGroup {
             }
             var config = (Map<?, ?>) client.send("GET", path + "?defaultToGlobal=true", null);
             if (subject != null
+                    && !subject.matches(":\\.[^:]*:?")
                     && client.find(
                                     "subjects/%s/versions?limit=1"
                                             .formatted(RegistryClient.segment(subject)))

@@ -119,6 +119,46 @@ class RegistryAccessTest {
     }
 
     @Test
+    void neitherAContextNorAnAliasOpensASubject() {
+        var root = anonymous.as("root");
+        int id = root.add(":.vault:closed-value", record("closed"), "");
+        root.send("PUT /config/door-key", "{'alias':':.vault:closed-value'}");
+        root.send("PUT /mode/:.vault:closed-value", "{'mode':'READWRITE'}");
+        var owner = user("owner-of-door", "door", AclOperation.ALL);
+
+        assertThat(
+                        Stream.of(
+                                owner.send("GET /subjects/door-key/versions"),
+                                owner.send("GET /subjects/door-key/versions/1?deleted=true"),
+                                owner.send("GET /subjects/door-key/metadata"),
+                                owner.send("POST /subjects/door-key", body(record("closed"), "")),
+                                owner.send(
+                                        "POST /compatibility/subjects/door-key/versions",
+                                        body("'int'", "")),
+                                owner.register("door-key", record("closed", "more?")),
+                                owner.send("DELETE /subjects/door-key"),
+                                owner.send("GET /subjects/closed-value/versions/1"),
+                                owner.send("GET /schemas/ids/%s?subject=door-key".formatted(id)),
+                                owner.send("GET /contexts/.vault/schemas/ids/" + id),
+                                owner.send(
+                                        "PUT /config/door-value",
+                                        "{'alias':':.vault:closed-value'}"),
+                                owner.send("PUT /config/:.vault:", "{'compatibility':'NONE'}"),
+                                owner.send("DELETE /mode/:.vault:?recursive=true"),
+                                owner.send("DELETE /contexts/.vault"),
+                                owner.send("POST /import-check/door-value", "{}"),
+                                owner.send(
+                                        "POST /subjects/:.vault:door-value/versions",
+                                        body(
+                                                "['Order']",
+                                                ",'references':[{'name':'Order','subject':'closed-value','version':1}]"))))
+                .allMatch(response -> response.startsWith("40301"));
+        assertThat(owner.send("GET /schemas?subjectPrefix=:*:&aliases=true")).isEqualTo("[]");
+        assertThat(owner.send("GET /contexts")).isEqualTo("['.']");
+        assertThat(owner.register(":.vault:door-value", "'int'")).startsWith("{'id'");
+    }
+
+    @Test
     void choosingAnIdNeedsAPermissionOnTheCluster() {
         var owner = user("owner", "own", AclOperation.ALL);
         assertThat(owner.send("PUT /mode/own-value", "{'mode':'IMPORT'}")).contains("IMPORT");

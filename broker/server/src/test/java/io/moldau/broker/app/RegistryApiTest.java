@@ -249,16 +249,17 @@ class RegistryApiTest {
                     GET /subjects/none/versions/0        | {}                                             | 42202
                     GET /schemas/guids/x                 | {}                                             | 40403
                     GET /schemas/ids/1?findTags=a        | {}                                             | findTags
-                    GET /subjects/:.dev:a/versions       | {}                                             | contexts
+                    GET /subjects/:.dev:a/versions       | {}                                             | 40401
                     GET /exporters/a/status              | {}                                             | exporters
                     GET /associations/resources/-/orders | {}                                             | []
                     PATCH /config                        | {}                                             | 405
                     PUT /config                          | {'compatibility':'SOME'}                       | 42203
-                    PUT /config/a                        | {'compatibility':'NONE','alias':'b'}           | 'alias'
+                    PUT /config/a                        | {'compatibility':'NONE','aliasForDeks':'b'}    | aliasForDeks
                     PUT /mode                            | {'mode':'FORWARD'}                             | 42204
                     POST /subjects/a/versions            | {'schema':                                     | 400
                     POST /subjects/a/versions            | {'schema':'x','schemaType':'XML'}              | 42201
-                    POST /subjects/a/versions            | {'schema':'x','ruleSet':{'domainRules':['r']}} | data contracts
+                    POST /subjects/a/versions            | {'schema':'x','ruleSet':{'domainRules':[{}]}}  | 42210
+                    POST /subjects/a/versions            | {'schema':'x','propagateSchemaTags':true}      | tags
                     POST /subjects/a%0Ab/versions        | {'schema':'x'}                                 | 42208
                     """)
     void respondsWithConfluentsCodesAndNamesWhatIsLeftOut(

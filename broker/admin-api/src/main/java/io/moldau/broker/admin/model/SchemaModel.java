@@ -30,6 +30,11 @@ public final class SchemaModel {
 
     public record SchemaReference(String name, String subject, int version) {}
 
+    /// A part of a schema's metadata or rule set.
+    ///
+    /// @param kind `property`, `tags`, `rule` or `disabled rule`
+    public record ContractEntry(String kind, String name, String value) {}
+
     /// @param lines all lines of both versions, each after `+`, `-` or a space
     /// @param backward why the version cannot read the data of `against`
     /// @param forward why `against` cannot read the data of the version
@@ -48,6 +53,7 @@ public final class SchemaModel {
             String type,
             String schema,
             List<SchemaReference> references,
+            List<ContractEntry> contract,
             @Nullable SchemaDifference difference) {}
 
     /// @param target the path and the query in Confluent's API

@@ -1,8 +1,5 @@
 package io.moldau.broker.registry.api;
 
-import static io.moldau.broker.records.value.CodecException.quote;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.LocalRegistry;
 import io.moldau.broker.admin.model.SchemaModel.SubjectDetail;
@@ -22,12 +19,8 @@ import io.moldau.env.MemoryAccount;
 import io.moldau.metadata.MetadataStore;
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.net.URLDecoder;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// The registry of one node. Thread-safe.
 @NullMarked
 public final class RegistryApi implements LocalRegistry {
-    /// The parameters of features that are left out.
-    private static final List<String> UNSUPPORTED_PARAMETERS =
-            List.of("findTags", "ruleType", "referenceFormat");
-
-    private static final Set<String> FORMATS = Set.of("", "serialized", "resolved");
-
     private final SchemaStore store;
     private final RouteTable routes;
     private final MetadataStore metadata;
@@ -102,7 +89,7 @@ public final class RegistryApi implements LocalRegistry {
             RequestBody body,
             ExchangeMemory memory,
             boolean acceptsNewFields) {
-        var query = parseQuery(Objects.requireNonNullElse(target.getRawQuery(), ""));
+        var query = Query.parse(Objects.requireNonNullElse(target.getRawQuery(), ""));
         var method = match.route().method();
         boolean isRead = method.equals("GET");
         var request =
@@ -110,8 +97,7 @@ public final class RegistryApi implements LocalRegistry {
                         // Serializers look up and register with POST. An old maximum is wrong.
                         storeOf(
                                 access,
-                                (isRead || method.equals("POST"))
-                                        && !query.containsKey("fetchMaxId")),
+                                (isRead || method.equals("POST")) && !query.has("fetchMaxId")),
                         access,
                         match.parameters(),
                         query,
@@ -145,26 +131,6 @@ public final class RegistryApi implements LocalRegistry {
     private SchemaStore storeOf(Access access, boolean acceptsLag) {
         var call = access.call();
         return store.forRequest(call == null ? "" : call.caller().clientName(), acceptsLag);
-    }
-
-    private static Map<String, String> parseQuery(String rawQuery) {
-        var query = new HashMap<String, String>();
-        for (var pair : rawQuery.split("&", -1)) {
-            var parts = pair.split("=", 2);
-            if (parts.length == 2 && !parts[1].isEmpty()) {
-                query.putIfAbsent(
-                        URLDecoder.decode(parts[0], UTF_8), URLDecoder.decode(parts[1], UTF_8));
-            }
-        }
-        for (var name : UNSUPPORTED_PARAMETERS) {
-            if (query.containsKey(name)) {
-                throw RegistryException.unsupported("the parameter " + name);
-            }
-        }
-        if (!FORMATS.contains(query.getOrDefault("format", ""))) {
-            throw RegistryException.unsupported("the format " + quote(query.get("format")));
-        }
-        return query;
     }
 
     @Override

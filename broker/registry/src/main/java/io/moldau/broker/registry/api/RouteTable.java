@@ -5,6 +5,7 @@ import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.env.BuildInfo;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.NullMarked;
 /// The routes of Confluent's API: those that are served, and those that are rejected by name.
 @NullMarked
 final class RouteTable {
+    /// The parameter of the prefix `/contexts/{context}`, which any path may have.
+    static final String CONTEXT = "context";
+
     /// @param handler returns JSON values, or a string that is the body itself
     record Route(
             String method,
@@ -36,9 +40,10 @@ final class RouteTable {
         SchemaRoutes.addTo(this);
         SubjectRoutes.addTo(this);
         SettingRoutes.addTo(this);
+        ContextRoutes.addTo(this);
+        ImportRoutes.addTo(this);
         add("GET /", _ -> Map.of());
         add("POST /", _ -> Map.of());
-        add("GET /contexts", _ -> List.of("."));
         var clusters =
                 new TreeMap<>(
                         Map.of(
@@ -73,10 +78,8 @@ final class RouteTable {
                 "POST /associations:batchMutate",
                 "PUT /associations/resources/{id}",
                 "DELETE /associations/resources/{id}");
-        reject("contexts", "DELETE /contexts/{context}");
         reject(
-                "data contracts",
-                "GET /subjects/{subject}/metadata",
+                "editing the tags in a schema's text",
                 "POST /subjects/{subject}/versions/{version}/tags");
         reject("exporters", "* /exporters");
         reject("field encryption", "* /dek-registry");
@@ -114,6 +117,16 @@ final class RouteTable {
 
     Match find(String method, String rawPath) {
         var path = segmentsOf(rawPath);
+        if (path.size() < 3 || !path.getFirst().equals("contexts")) {
+            return findWithoutPrefix(method, path);
+        }
+        var match = findWithoutPrefix(method, path.subList(2, path.size()));
+        var parameters = new HashMap<>(Map.of(CONTEXT, path.get(1)));
+        parameters.putAll(match.parameters());
+        return new Match(match.route(), parameters);
+    }
+
+    private Match findWithoutPrefix(String method, List<String> path) {
         var others = new TreeSet<String>();
         for (var route : routes) {
             if (route.method().equals("*")

@@ -1,6 +1,7 @@
 package io.moldau.broker.registry.api;
 
 import io.moldau.broker.registry.subject.References;
+import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
@@ -12,21 +13,32 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /// Renders schemas for the response to a request.
+///
+/// @param qualifiesReferences whether they name their contexts even if the request does not ask
 @NullMarked
-record SchemaJson(Request request) {
-    /// Returns the text in the request's `format`, if the schema's type has that one.
+record SchemaJson(Request request, boolean qualifiesReferences) {
+    SchemaJson(Request request) {
+        this(request, false);
+    }
+
+    /// Returns the text in the request's `format`, if the schema's type has that one and the
+    /// registry can parse it.
     String text(StoredSchema schema, SchemasImage registry) {
         var format = request.query().getOrDefault("format", "");
+        if (schema.type() == SchemaType.PROTOBUF && format.equals("ignore_extensions")) {
+            throw RegistryException.unsupported("the format ignore_extensions");
+        }
         boolean applies =
-                schema.type()
-                        == (format.equals("serialized") ? SchemaType.PROTOBUF : SchemaType.AVRO);
-        return format.isEmpty() || !applies
+                schema.type() == SchemaType.PROTOBUF
+                        ? format.equals("serialized")
+                        : schema.type() == SchemaType.AVRO && format.equals("resolved");
+        return !applies
                 ? schema.text()
                 : request.generated(
                         request.store()
                                 .parsing(deadline ->
-                                        References.parse(schema, registry, deadline)
-                                                .formatted(format)
+                                        References.tryParse(schema, registry, deadline)
+                                                .flatMap(parsed -> parsed.formatted(format))
                                                 .orElse(schema.text())));
     }
 
@@ -39,7 +51,7 @@ record SchemaJson(Request request) {
         if (schema.type() != SchemaType.PROTOBUF) {
             return of(schema, registry);
         }
-        return sent.strip().matches("[A-Za-z0-9+/]*+=*+") ? of(schema, sent) : of(schema, registry);
+        return sent.strip().matches("[A-Za-z0-9+/]++=*+") ? of(schema, sent) : of(schema, registry);
     }
 
     Map<String, Object> of(StoredSchema schema, String text) {
@@ -53,16 +65,23 @@ record SchemaJson(Request request) {
         // A client would define the types of an inlined reference twice.
         boolean isInlined = schema.type() == SchemaType.AVRO && !text.equals(schema.text());
         if (!schema.references().isEmpty() && !isInlined) {
-            json.put("references", schema.references().stream().map(SchemaJson::of).toList());
+            json.put("references", schema.references().stream().map(this::of).toList());
+        }
+        if (schema.hasContract()) {
+            json.putAll(ContractJson.of(schema.contract()));
         }
         json.put("schema", text);
         return json;
     }
 
-    private static Map<String, Object> of(Reference reference) {
+    private Map<String, Object> of(Reference reference) {
         var json = new LinkedHashMap<String, Object>();
         json.put("name", reference.name());
         json.putAll(of(reference.target()));
+        if (!qualifiesReferences
+                && !request.query().getOrDefault("referenceFormat", "").equals("qualified")) {
+            json.put("subject", reference.subject());
+        }
         return json;
     }
 
@@ -77,10 +96,14 @@ record SchemaJson(Request request) {
         var json = of(found.name());
         json.put("id", found.version().schemaId());
         json.putAll(of(found.schema(), found.registry()));
+        addState(found, json);
+        return json;
+    }
+
+    void addState(Found found, Map<String, Object> json) {
         if (request.acceptsNewFields()) {
             json.put("ts", found.version().timeMs());
             json.put("deleted", found.version().deleted());
         }
-        return json;
     }
 }

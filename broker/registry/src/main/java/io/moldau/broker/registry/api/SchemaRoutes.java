@@ -1,13 +1,15 @@
 package io.moldau.broker.registry.api;
 
-import io.moldau.broker.registry.subject.RegistryException;
-import io.moldau.broker.registry.subject.SchemaReader;
+import io.moldau.broker.registry.subject.Contracts;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
+import io.moldau.broker.registry.subject.SchemaReader.Identified;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SubjectVersion;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,15 +23,12 @@ final class SchemaRoutes {
 
     static void addTo(RouteTable routes) {
         routes.add("GET /schemas", SchemaRoutes::list);
-        routes.add("PUT /schemas/max-id", SchemaRoutes::reserveIds);
         routes.add("GET /schemas/types", _ -> List.of("JSON", "PROTOBUF", "AVRO"));
-        routes.add(
-                "GET /schemas/ids/{id}",
-                request -> render(request, request.reader().byId(request.id())));
+        routes.add("GET /schemas/ids/{id}", request -> render(request, byId(request), true));
         routes.add(
                 "GET /schemas/ids/{id}/schema",
                 request -> {
-                    var found = request.reader().byId(request.id());
+                    var found = byId(request);
                     return new SchemaJson(request).text(found.schema(), found.registry());
                 });
         routes.add(
@@ -40,51 +39,95 @@ final class SchemaRoutes {
                 request -> request.page(uses(request).map(SchemaJson::of)));
         routes.add(
                 "GET /schemas/guids/{guid}",
-                request -> render(request, request.reader().byGuid(request.guid())));
+                request -> render(request, request.reader().byGuid(request.guid()), false));
         routes.add(
                 "GET /schemas/guids/{guid}/ids",
                 request ->
                         request.reader().idsOf(request.guid()).stream()
-                                .map(id -> new TreeMap<>(Map.of("context", ".", "id", id)))
+                                .map(id ->
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        "context",
+                                                        Contexts.name(id.context()),
+                                                        "id",
+                                                        id.id())))
                                 .toList());
     }
 
-    /// Not a route of Confluent's API. An import reserves the IDs that it does not copy.
-    private static Object reserveIds(Request request) {
-        var id = request.json(Set.of("maxId")).path("maxId");
-        if (!id.isInt()) {
-            throw new RegistryException(
-                    400, "The body needs the field maxId, with a number of 32 bits.");
-        }
-        request.store().reserveIds(id.asInt(), request.access());
-        return Map.of("maxId", request.store().current().nextId() - 1);
+    private static Identified byId(Request request) {
+        return request.reader().byId(request.id(), request.scopeOfId());
     }
 
     private static Stream<SubjectVersion> uses(Request request) {
-        return request.reader().uses(request.id(), request.flag("deleted")).stream();
+        return request
+                .reader()
+                .uses(request.id(), request.scopeOfId(), request.flag("deleted"))
+                .stream();
     }
 
-    private static Object render(Request request, SchemaReader.Identified found) {
-        var json = new SchemaJson(request).of(found.schema(), found.registry());
+    /// A client resolves references in the context of the subject. Without a subject, they
+    /// therefore name their contexts.
+    private static Object render(Request request, Identified found, boolean namesSubject) {
+        var schema = found.schema();
+        var use =
+                request.acceptsNewFields() || !schema.context().isEmpty()
+                        ? request.reader().useOf(found, request.scopeOfId())
+                        : Optional.<Found>empty();
+        var renderer = new SchemaJson(request, !namesSubject || use.isEmpty());
+        var json = renderer.of(schema, found.registry());
+        if (use.isPresent()) {
+            if (namesSubject) {
+                json.putAll(SchemaJson.of(use.get().name()));
+            }
+            renderer.addState(use.get(), json);
+        }
         if (request.flag("fetchMaxId")) {
-            json.put("maxId", request.store().current().nextId() - 1);
+            json.put("maxId", request.store().current().nextId(schema.context()) - 1);
         }
         return json;
     }
 
     private static Object list(Request request) {
         var registry = request.store().current();
+        var prefix = request.subjectPrefix("");
+        Map<String, List<String>> aliases =
+                request.flag("aliases") ? request.reader().aliases(registry, prefix) : Map.of();
+        var subjects = new TreeSet<>(aliases.keySet());
+        request.reader().subjects(registry, prefix).forEach(each -> subjects.add(each.name()));
+        var ruleType = request.query().getOrDefault("ruleType", "");
         var all =
-                request.reader().subjects(registry, request.subjectPrefix()).stream()
+                subjects.stream()
                         .flatMap(subject -> {
-                            var versions = subject.versions(request.flag("deleted"));
+                            var versions =
+                                    registry.subject(subject).versions(request.flag("deleted"));
                             return versions.stream()
                                     .skip(
                                             request.flag("latestOnly")
                                                     ? Math.max(0, versions.size() - 1)
                                                     : 0)
-                                    .map(version -> new Found(registry, subject.name(), version));
-                        });
-        return request.page(all, LISTED_MAX).stream().map(new SchemaJson(request)::of).toList();
+                                    .map(version -> new Found(registry, subject, version));
+                        })
+                        .filter(found ->
+                                ruleType.isEmpty()
+                                        || Contracts.rules(found.schema().contract().getRuleSet())
+                                                .anyMatch(rule -> rule.getType().equals(ruleType)));
+        return request
+                .page(needsAssociation(request) ? Stream.<Found>empty() : all, LISTED_MAX)
+                .stream()
+                .map(found -> {
+                    var json = new SchemaJson(request).of(found);
+                    if (aliases.containsKey(found.subject())) {
+                        json.put("aliases", aliases.get(found.subject()));
+                    }
+                    return json;
+                })
+                .toList();
+    }
+
+    /// Returns true if the request selects only subjects that have an association, which none has.
+    private static boolean needsAssociation(Request request) {
+        return Stream.of("resourceType", "associationType", "lifecycle")
+                        .anyMatch(request.query()::has)
+                && !request.query().all("lifecycle").contains("NONE");
     }
 }

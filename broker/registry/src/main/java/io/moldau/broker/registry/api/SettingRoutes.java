@@ -1,18 +1,12 @@
 package io.moldau.broker.registry.api;
 
-import static io.moldau.broker.records.value.CodecException.quote;
-
 import io.moldau.broker.registry.subject.RegistryError;
-import io.moldau.metadata.schema.SchemasImage;
-import io.moldau.proto.registry.Compatibility;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.proto.registry.Mode;
 import io.moldau.proto.registry.Settings;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// The routes under `/config` and `/mode`.
@@ -22,115 +16,92 @@ final class SettingRoutes {
 
     static void addTo(RouteTable routes) {
         for (var suffix : List.of("", "/{subject}")) {
-            routes.add("GET /config" + suffix, request -> config(read(request), request));
+            routes.add("GET /config" + suffix, SettingRoutes::config);
             routes.add("PUT /config" + suffix, SettingRoutes::setConfig);
             routes.add("DELETE /config" + suffix, SettingRoutes::deleteConfig);
-            routes.add("GET /mode" + suffix, request -> mode(read(request), request));
+            routes.add("GET /mode" + suffix, SettingRoutes::mode);
             routes.add("PUT /mode" + suffix, SettingRoutes::setMode);
-            routes.add(
-                    "DELETE /mode" + suffix,
-                    request ->
-                            mode(
-                                    request.changes(request.subjectOrGlobal())
-                                            .alterMode(null, false),
-                                    request));
+            routes.add("DELETE /mode" + suffix, SettingRoutes::deleteMode);
         }
     }
 
     private static Settings read(Request request) {
-        return request.changes(request.subjectOrGlobal()).settings(request.flag("defaultToGlobal"));
+        return request.changes(request.scope()).settings(request.flag("defaultToGlobal"));
     }
 
-    private static Object config(Settings settings, Request request) {
-        boolean isGlobal = request.subjectOrGlobal().equals(SchemasImage.GLOBAL);
-        if (!isGlobal && !settings.hasCompatibility() && !settings.hasNormalize()) {
-            throw RegistryError.NO_SUBJECT_CONFIG.with(
-                    "Subject '%s' has no compatibility level of its own."
-                            .formatted(request.subject()));
+    /// These two always have a level and a mode.
+    private static boolean isGlobal(Request request) {
+        return request.scope().equals(Contexts.DEFAULT) || request.scope().equals(Contexts.ROOT);
+    }
+
+    private static Object config(Request request) {
+        var settings = read(request).toBuilder();
+        if (request.flag("defaultToGlobal") && !settings.getNormalize()) {
+            settings.clearNormalize();
         }
-        var json = new LinkedHashMap<String, Object>();
-        if (isGlobal || settings.hasCompatibility()) {
-            json.put("compatibilityLevel", settings.getCompatibility().name());
+        return config(settings, request, RegistryError.NO_SUBJECT_CONFIG);
+    }
+
+    private static Object config(
+            Settings.Builder settings, Request request, RegistryError absence) {
+        if (isGlobal(request)) {
+            settings.setCompatibility(settings.getCompatibility());
         }
-        if (settings.getNormalize()
-                || (settings.hasNormalize() && !request.flag("defaultToGlobal"))) {
-            json.put("normalize", settings.getNormalize());
+        var json = ConfigJson.of(settings.build(), ConfigJson.READ_LEVEL);
+        if (json.isEmpty()) {
+            throw absence.with(
+                    "Subject '%s' has no configuration of its own.".formatted(request.scope()));
         }
         return json;
     }
 
-    /// Some clients send back the name that they have read.
     private static Object setConfig(Request request) {
-        var json =
-                request.json(Set.of("compatibility", "compatibilityLevel", "normalize", "alias"));
-        Request.rejectUnlessEmpty(json, "alias");
-        var changed = Settings.newBuilder();
-        var response = new LinkedHashMap<String, Object>();
-        var level =
-                json.path(json.hasNonNull("compatibility") ? "compatibility" : "compatibilityLevel")
-                        .asText("");
-        if (!level.isEmpty() || !json.path("normalize").isBoolean()) {
-            changed.setCompatibility(
-                    parse(level, Compatibility.class, RegistryError.INVALID_COMPATIBILITY));
-            response.put("compatibility", changed.getCompatibility().name());
-        }
-        if (json.path("normalize").isBoolean()) {
-            changed.setNormalize(json.get("normalize").asBoolean());
-            response.put("normalize", changed.getNormalize());
-        }
-        var _ =
-                request.changes(request.subjectOrGlobal())
-                        .alterConfig(settings -> settings.mergeFrom(changed.build()));
-        return response;
+        var change = ConfigJson.parse(request.json(ConfigJson.FIELDS));
+        var former = request.changes(request.scope()).alterConfig(change);
+        return ConfigJson.of(change.apply(former.toBuilder()).build(), ConfigJson.LEVEL);
     }
 
     private static Object deleteConfig(Request request) {
-        var subject = request.subjectOrGlobal();
         var former =
-                request.changes(subject)
-                        .alterConfig(settings -> settings.clearCompatibility().clearNormalize());
-        if (!subject.equals(SchemasImage.GLOBAL)
-                && !former.hasCompatibility()
-                && !former.hasNormalize()) {
-            throw RegistryError.SUBJECT_NOT_FOUND.with(
-                    "Subject '%s' has no configuration of its own.".formatted(subject));
-        }
-        return config(former, request);
+                request.changes(request.scope())
+                        .alterConfig(settings ->
+                                settings.hasMode()
+                                        ? Settings.newBuilder().setMode(settings.getMode())
+                                        : Settings.newBuilder());
+        return config(former.toBuilder(), request, RegistryError.SUBJECT_NOT_FOUND);
     }
 
-    private static Object mode(Settings settings, Request request) {
-        if (!settings.hasMode() && !request.subjectOrGlobal().equals(SchemasImage.GLOBAL)) {
-            throw RegistryError.NO_SUBJECT_MODE.with(
-                    "Subject '%s' has no mode of its own.".formatted(request.subject()));
+    private static Object mode(Request request) {
+        return mode(read(request), request, RegistryError.NO_SUBJECT_MODE);
+    }
+
+    private static Object mode(Settings settings, Request request, RegistryError absence) {
+        if (!settings.hasMode() && !isGlobal(request)) {
+            throw absence.with("Subject '%s' has no mode of its own.".formatted(request.scope()));
         }
         return Map.of("mode", settings.getMode().name());
     }
 
+    /// A mode that is null removes the mode.
     private static Object setMode(Request request) {
+        var json = request.json(Set.of("mode")).path("mode");
         var mode =
-                parse(
-                        request.json(Set.of("mode")).path("mode").asText(""),
-                        Mode.class,
-                        RegistryError.INVALID_MODE);
-        var _ = request.changes(request.subjectOrGlobal()).alterMode(mode, request.flag("force"));
-        return Map.of("mode", mode.name());
+                json.isNull()
+                        ? null
+                        : ConfigJson.parse(json.asText(), Mode.class, RegistryError.INVALID_MODE);
+        var _ = request.changes(request.scope()).alterMode(mode, request.flag("force"));
+        return mode == null ? Map.of() : Map.of("mode", mode.name());
     }
 
-    private static <E extends Enum<E>> E parse(String text, Class<E> type, RegistryError error) {
-        var known =
-                Stream.of(type.getEnumConstants())
-                        .filter(each -> !each.name().equals("UNRECOGNIZED"))
-                        .toList();
-        return known.stream()
-                .filter(each -> each.name().equalsIgnoreCase(text))
-                .findAny()
-                .orElseThrow(() ->
-                        error.with(
-                                "%s is not one of %s."
-                                        .formatted(
-                                                quote(text),
-                                                known.stream()
-                                                        .map(Enum::name)
-                                                        .collect(Collectors.joining(", ")))));
+    private static Object deleteMode(Request request) {
+        var changes = request.changes(request.scope());
+        boolean isRecursive = request.flag("recursive");
+        if (isRecursive) {
+            changes.clearModesOfSubjects();
+        }
+        var former = changes.alterMode(null, false);
+        return isRecursive && !former.hasMode() && !isGlobal(request)
+                ? Map.of()
+                : mode(former, request, RegistryError.SUBJECT_NOT_FOUND);
     }
 }

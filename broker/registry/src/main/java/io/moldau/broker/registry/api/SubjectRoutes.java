@@ -1,8 +1,13 @@
 package io.moldau.broker.registry.api;
 
+import io.moldau.broker.registry.subject.RegistryError;
+import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
+import io.moldau.broker.registry.subject.SubjectNames;
 import io.moldau.metadata.schema.SubjectImage;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +28,7 @@ final class SubjectRoutes {
                 request ->
                         request.changes(request.subject())
                                 .deleteSubject(request.flag("permanent")));
+        routes.add("GET /subjects/{subject}/metadata", SubjectRoutes::withMetadata);
         routes.add("GET /subjects/{subject}/versions", SubjectRoutes::versions);
         routes.add("POST /subjects/{subject}/versions", SubjectRoutes::register);
         routes.add(
@@ -62,11 +68,27 @@ final class SubjectRoutes {
                 .version(request.subject(), request.version(), request.flag("deleted"));
     }
 
+    private static Object withMetadata(Request request) {
+        var names = request.query().all("key");
+        var values = request.query().all("value");
+        var properties = new HashMap<String, String>();
+        for (int i = 0; i < Math.min(names.size(), values.size()); i++) {
+            properties.put(names.get(i), values.get(i));
+        }
+        return new SchemaJson(request)
+                .of(
+                        request.reader()
+                                .withMetadata(
+                                        request.subject(), properties, request.flag("deleted")));
+    }
+
     private static Object subjects(Request request) {
         return request.page(
                 request
                         .reader()
-                        .subjects(request.store().current(), request.subjectPrefix())
+                        .subjects(
+                                request.store().current(),
+                                request.subjectPrefix(SubjectNames.ALL_CONTEXTS))
                         .stream()
                         .filter(each ->
                                 request.flag("deletedOnly")
@@ -81,7 +103,6 @@ final class SubjectRoutes {
         var versions =
                 request.reader()
                         .versions(
-                                request.store().current(),
                                 request.subject(),
                                 request.flag("deleted") || onlyDeleted || negates);
         return request.page(
@@ -108,7 +129,17 @@ final class SubjectRoutes {
     }
 
     private static Object check(Request request, @Nullable Integer version) {
-        var problems = request.registrar(false).check(version);
+        List<String> problems;
+        try {
+            problems = request.registrar(false).check(version);
+        } catch (RegistryException rejection) {
+            if (!request.flag("verbose")
+                    || !RegistryError.INVALID_SCHEMA.matches(rejection)
+                    || request.store().mayLag()) {
+                throw rejection;
+            }
+            problems = List.of(String.valueOf(rejection.getMessage()));
+        }
         var json = new LinkedHashMap<String, Object>();
         json.put("is_compatible", problems.isEmpty());
         if (request.flag("verbose")) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.registry.api;
 
+import io.moldau.broker.admin.model.SchemaModel.ContractEntry;
 import io.moldau.broker.admin.model.SchemaModel.SchemaDifference;
 import io.moldau.broker.admin.model.SchemaModel.SchemaReference;
 import io.moldau.broker.admin.model.SchemaModel.SchemaVersion;
@@ -10,6 +11,7 @@ import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.broker.registry.subject.Access;
 import io.moldau.broker.registry.subject.CompatibilityCheck;
+import io.moldau.broker.registry.subject.Contracts;
 import io.moldau.broker.registry.subject.References;
 import io.moldau.broker.registry.subject.SchemaReader;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
@@ -19,6 +21,8 @@ import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.proto.registry.Compatibility;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -29,7 +33,7 @@ record SubjectViews(SchemaStore store, Access access) {
     List<SubjectSummary> list() {
         var registry = store.current();
         return new SchemaReader(store, access)
-                .subjects(registry, "").stream()
+                .subjects(registry, SubjectNames.ALL_CONTEXTS).stream()
                         .map(subject -> summary(registry, subject.name()))
                         .toList();
     }
@@ -49,9 +53,13 @@ record SubjectViews(SchemaStore store, Access access) {
     }
 
     SubjectDetail describe(SubjectRequest request) {
-        var subject = SubjectNames.parse(request.subject());
+        var reader = new SchemaReader(store, access);
+        var name = SubjectNames.parse(request.subject());
+        // The list has the versions that a subject had before it became an alias.
+        var subject =
+                store.current().subject(name).versions().isEmpty() ? reader.resolve(name) : name;
         var registry = store.current();
-        var versions = new SchemaReader(store, access).versions(registry, subject, true);
+        var versions = reader.ownVersions(subject, registry);
         var shown =
                 SchemaReader.find(
                         registry,
@@ -59,7 +67,7 @@ record SubjectViews(SchemaStore store, Access access) {
                         Objects.requireNonNullElse(request.version(), SchemaReader.LATEST),
                         true);
         return store.checking(deadline -> {
-            var parsed = References.parse(shown.schema(), registry, deadline);
+            var parsed = References.tryParse(shown.schema(), registry, deadline);
             return new SubjectDetail(
                     summary(registry, subject),
                     versions.stream()
@@ -74,7 +82,7 @@ record SubjectViews(SchemaStore store, Access access) {
                     shown.schema().id(),
                     shown.schema().guid().toString(),
                     shown.schema().type().name(),
-                    parsed.readableText(),
+                    textOf(shown, parsed),
                     shown.schema().references().stream()
                             .map(each ->
                                     new SchemaReference(
@@ -82,6 +90,7 @@ record SubjectViews(SchemaStore store, Access access) {
                                             each.target().subject(),
                                             each.target().version()))
                             .toList(),
+                    contractOf(shown).toList(),
                     request.against() == null
                             ? null
                             : compare(
@@ -93,32 +102,83 @@ record SubjectViews(SchemaStore store, Access access) {
     }
 
     private static SchemaDifference compare(
-            Found shown, ParsedSchema parsed, Found old, Deadline deadline) {
+            Found shown, Optional<ParsedSchema> parsed, Found old, Deadline deadline) {
         var registry = shown.registry();
         Function<Compatibility, List<String>> problems =
                 level ->
-                        CompatibilityCheck.problems(
-                                parsed,
-                                "version " + shown.version().number(),
-                                level,
-                                List.of(old.version()),
-                                registry,
-                                deadline);
+                        parsed.isEmpty()
+                                ? List.of(
+                                        "The registry cannot parse version %s."
+                                                .formatted(shown.version().number()))
+                                : CompatibilityCheck.problems(
+                                        parsed.get(),
+                                        "version " + shown.version().number(),
+                                        registry.effectiveSettings(shown.subject()).toBuilder()
+                                                .setCompatibility(level)
+                                                .build(),
+                                        List.of(old.version()),
+                                        registry,
+                                        deadline);
         return new SchemaDifference(
                 old.version().number(),
                 LineDifference.of(
-                        linesOf(old, References.parse(old.schema(), registry, deadline)),
+                        linesOf(old, References.tryParse(old.schema(), registry, deadline)),
                         linesOf(shown, parsed)),
                 problems.apply(Compatibility.BACKWARD),
                 problems.apply(Compatibility.FORWARD));
     }
 
-    /// Two versions may differ only in their references.
-    private static List<String> linesOf(Found found, ParsedSchema parsed) {
+    /// Two versions may differ only in their references or their contracts.
+    private static List<String> linesOf(Found found, Optional<ParsedSchema> parsed) {
+        var references =
+                found.schema().references().stream()
+                        .map(each -> "%s is %s".formatted(each.name(), each.target()));
+        var contract =
+                contractOf(found)
+                        .map(each -> "%s %s: %s".formatted(each.kind(), each.name(), each.value()));
         return Stream.concat(
-                        found.schema().references().stream()
-                                .map(each -> "// %s is %s".formatted(each.name(), each.target())),
-                        parsed.readableText().lines())
+                        Stream.concat(references, contract).map(line -> "// " + line),
+                        textOf(found, parsed).lines())
                 .toList();
+    }
+
+    private static String textOf(Found found, Optional<ParsedSchema> parsed) {
+        return parsed.map(ParsedSchema::readableText).orElse(found.schema().text());
+    }
+
+    private static Stream<ContractEntry> contractOf(Found found) {
+        var contract = found.schema().contract();
+        var metadata = contract.getMetadata();
+        var sensitive = Set.copyOf(metadata.getSensitiveList());
+        var properties =
+                metadata.getPropertiesList().stream()
+                        .map(each ->
+                                new ContractEntry(
+                                        "property",
+                                        each.getName(),
+                                        sensitive.contains(each.getName())
+                                                ? "(sensitive)"
+                                                : each.getValue()));
+        var tags =
+                metadata.getTagsList().stream()
+                        .map(each ->
+                                new ContractEntry(
+                                        "tags",
+                                        each.getPath(),
+                                        String.join(", ", each.getTagsList())));
+        var rules =
+                Contracts.rules(contract.getRuleSet())
+                        .map(each ->
+                                new ContractEntry(
+                                        each.getDisabled() ? "disabled rule" : "rule",
+                                        each.getName(),
+                                        String.join(
+                                                        " ",
+                                                        each.getType(),
+                                                        each.getKind(),
+                                                        each.getMode(),
+                                                        each.getExpr())
+                                                .strip()));
+        return Stream.concat(Stream.concat(properties, tags), rules);
     }
 }

@@ -22,11 +22,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// The permissions of one request. A subject has those of [its topic][SubjectImage#topicOf], and
-/// the global settings those of the cluster.
+/// the settings of a context those of the cluster.
 ///
 /// @param call null for the node's own reads
 @NullMarked
 public record Access(@Nullable ApiCall call) {
+    static final String DESCRIBE = "DescribeSchemas";
+
     /// @throws ApiException if the operation is denied
     void require(AclOperation operation, String subject, String request) {
         if (call != null) {
@@ -57,7 +59,27 @@ public record Access(@Nullable ApiCall call) {
     }
 
     void requireDescribe(String subject) {
-        require(AclOperation.DESCRIBE, subject, "DescribeSchemas");
+        require(AclOperation.DESCRIBE, subject, DESCRIBE);
+    }
+
+    /// Returns the subject that a request means, for which and for whose alias it needs the
+    /// permission.
+    String resolve(AclOperation operation, String subject, SchemaStore store, String request) {
+        require(operation, subject, request);
+        var target = store.current().resolveAlias(subject);
+        if (!target.equals(subject)) {
+            require(operation, target, request);
+        }
+        return target;
+    }
+
+    boolean mayDescribeCluster() {
+        return call == null
+                || !call.permitted(
+                                AclOperation.DESCRIBE,
+                                ResourceType.CLUSTER,
+                                List.of(Resource.CLUSTER.name()))
+                        .isEmpty();
     }
 
     /// Returns the items whose subjects the user may describe.
@@ -106,7 +128,7 @@ public record Access(@Nullable ApiCall call) {
     }
 
     private static Resource resourceOf(String subject) {
-        return subject.equals(SchemasImage.GLOBAL)
+        return Contexts.isContext(subject)
                 ? Resource.CLUSTER
                 : Resource.topic(SubjectImage.topicOf(subject));
     }

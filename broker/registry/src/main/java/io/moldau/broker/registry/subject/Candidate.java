@@ -1,87 +1,192 @@
 package io.moldau.broker.registry.subject;
 
 import static io.moldau.broker.records.value.CodecException.quote;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.broker.registry.format.CheckLimitException;
 import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.format.ParsedSchema;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.StoredSchema.Reference;
-import io.moldau.metadata.schema.SubjectVersion;
+import io.moldau.metadata.schema.SubjectImage.Version;
 import io.moldau.proto.registry.Contract;
 import io.moldau.proto.registry.SchemaType;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/// A schema of a request, parsed with its references.
+/// The schema of a request, parsed with its references.
 ///
-/// @param schema as it would be stored, without its ID
-/// @param referencedIds the schema of each reference
+/// @param schema as it would be stored, without its ID, its contract and its GUID
+/// @param parsed null if the text is invalid, which only an import may store
+/// @param invalidity why it is
 @NullMarked
-record Candidate(StoredSchema schema, ParsedSchema parsed, List<Integer> referencedIds) {
+record Candidate(
+        StoredSchema schema, @Nullable ParsedSchema parsed, @Nullable RuntimeException invalidity) {
     private static final int CHARS_MAX = 1 << 20;
 
     static Candidate of(
-            SchemaRequest request, SchemasImage registry, Access access, Deadline deadline) {
-        checkText(request.text());
-        var references =
-                request.references().stream().map(each -> resolve(each, registry, access)).toList();
-        var parsed =
-                References.parse(request.type(), request.text(), references, registry, deadline);
-        if (request.normalizes()
-                && request.id() == null
-                && !parsed.textOfClient(ClientLibrary.OTHER, true).equals(parsed.canonicalText())) {
-            parsed =
-                    References.parse(
-                            request.type(),
-                            parsed.textOfClient(ClientLibrary.OTHER, true),
-                            references,
-                            registry,
-                            deadline);
+            SchemaRequest request,
+            String subject,
+            SchemasImage registry,
+            Access access,
+            Deadline deadline) {
+        var context = Contexts.of(subject);
+        if (request.text().isBlank()) {
+            return ofLatest(registry.subject(subject).latest(), registry, deadline);
         }
-        checkText(parsed.canonicalText());
+        var references =
+                request.references().stream()
+                        .map(each -> resolve(each, context, registry, access))
+                        .toList();
+        return of(
+                request,
+                context,
+                references,
+                registry,
+                text -> References.parse(request.type(), text, references, registry, deadline));
+    }
+
+    /// @param parser knows the texts of the references
+    static Candidate of(
+            SchemaRequest request,
+            String context,
+            List<Reference> references,
+            SchemasImage registry,
+            Function<String, ParsedSchema> parser) {
+        checkText(request.text());
+        references.forEach(each -> checkText(each.name()));
+        var type = request.type();
+        var sameId = request.id() == null ? null : registry.schema(context, request.id());
+        ParsedSchema parsed;
+        try {
+            parsed = parse(request, parser);
+        } catch (InvalidSchemaException | CheckLimitException | RegistryException invalid) {
+            var digest = Digests.of("unparsed " + type + request.text(), references);
+            var schema = stored(context, type, request.text(), references, digest, digest);
+            return new Candidate(orStored(schema, sameId), null, invalid);
+        }
         // An imported schema keeps its text, from which other registries derive its GUID.
         boolean keepsText =
                 request.id() != null
-                        && (request.type() != SchemaType.PROTOBUF || request.text().contains(";"));
-        var text = keepsText ? request.text() : parsed.canonicalText();
-        var digest = digest("SHA-256", request.type() + parsed.canonicalText(), references, true);
+                        && (type != SchemaType.PROTOBUF || request.text().contains(";"));
         var byName = references.stream().sorted(Comparator.comparing(Reference::name)).toList();
+        var schema =
+                stored(
+                        context,
+                        type,
+                        keepsText ? request.text() : parsed.canonicalText(),
+                        references,
+                        Digests.of(type + parsed.canonicalText(), references),
+                        Digests.of(type + parsed.normalizedText(), byName));
+        return new Candidate(orStored(schema, sameId), parsed, null);
+    }
+
+    private static ParsedSchema parse(
+            SchemaRequest request, Function<String, ParsedSchema> parser) {
+        var parsed = parser.apply(request.text());
+        if (request.normalizes()
+                && request.id() == null
+                && !parsed.textOfClient(ClientLibrary.OTHER, true).equals(parsed.canonicalText())) {
+            parsed = parser.apply(parsed.textOfClient(ClientLibrary.OTHER, true));
+        }
+        checkText(parsed.canonicalText());
+        return parsed;
+    }
+
+    private static Candidate ofLatest(
+            @Nullable Version latest, SchemasImage registry, Deadline deadline) {
+        if (latest == null) {
+            throw RegistryError.INVALID_SCHEMA.with(
+                    "Invalid schema. The body needs the field schema, because the subject has no version to take it from.");
+        }
+        var schema = registry.schemaOf(latest);
+        return new Candidate(schema, References.parse(schema, registry, deadline), null);
+    }
+
+    private static StoredSchema stored(
+            String context,
+            SchemaType type,
+            String text,
+            List<Reference> references,
+            UUID digest,
+            UUID normalized) {
+        return new StoredSchema(
+                context,
+                0,
+                type,
+                text,
+                references,
+                Contract.getDefaultInstance(),
+                digest,
+                digest,
+                normalized);
+    }
+
+    /// The digests of a text depend on whether the node that has stored it could parse it.
+    private static StoredSchema orStored(StoredSchema schema, @Nullable StoredSchema stored) {
+        return stored != null && hasSameText(schema, stored) ? stored : schema;
+    }
+
+    /// Compares the types and the references too.
+    static boolean hasSameText(StoredSchema one, StoredSchema other) {
+        return one.type() == other.type()
+                && one.text().equals(other.text())
+                && one.references().equals(other.references());
+    }
+
+    /// Throws the reason if the text is invalid.
+    ParsedSchema valid() {
+        if (parsed == null) {
+            throw Objects.requireNonNull(invalidity);
+        }
+        return parsed;
+    }
+
+    /// Returns the schema for a new version.
+    StoredSchema toStored(SchemaRequest request, Contract contract, SchemasImage registry) {
+        Contracts.checkSize(contract);
         var guid =
                 Objects.requireNonNullElseGet(
-                        request.guid(), () -> digest("MD5", text, references, false));
-        if (registry.idsByGuid().get(guid).stream()
-                .anyMatch(id ->
-                        !Objects.requireNonNull(registry.schemas().get(id))
-                                .digest()
-                                .equals(digest))) {
-            guid = digest; // The same text can be a schema of two types.
+                        request.guid(),
+                        () -> Digests.guid(schema.text(), schema.references(), contract));
+        for (var id : registry.idsByGuid().get(guid)) {
+            var other = Objects.requireNonNull(registry.schemas().get(id));
+            // A text can be a schema of two types, and its references depend on its context.
+            boolean isSame =
+                    (other.hasDigestOf(schema, false) || hasSameText(other, schema))
+                            && other.contract().equals(contract)
+                            && (request.id() != null
+                                    || referencedGuids(other, registry)
+                                            .equals(referencedGuids(schema, registry)));
+            if (!isSame) {
+                guid = Digests.distinctGuid(schema.context(), schema.digest(), contract);
+                break;
+            }
         }
-        return new Candidate(
-                new StoredSchema(
-                        "",
-                        0,
-                        request.type(),
-                        text,
-                        references,
-                        Contract.getDefaultInstance(),
-                        guid,
-                        digest,
-                        digest("SHA-256", request.type() + parsed.normalizedText(), byName, true)),
-                parsed,
-                references.stream()
-                        .map(each ->
-                                Objects.requireNonNull(registry.version(each.target())).schemaId())
-                        .toList());
+        return new StoredSchema(
+                schema.context(),
+                Objects.requireNonNullElse(request.id(), 0),
+                schema.type(),
+                schema.text(),
+                schema.references(),
+                contract,
+                guid,
+                schema.digest(),
+                schema.normalizedDigest());
+    }
+
+    private static List<UUID> referencedGuids(StoredSchema schema, SchemasImage registry) {
+        return References.targets(schema, registry).stream()
+                .map(version -> registry.schemaOf(version).guid())
+                .toList();
     }
 
     private static void checkText(String text) {
@@ -96,45 +201,21 @@ record Candidate(StoredSchema schema, ParsedSchema parsed, List<Integer> referen
         }
     }
 
-    private static Reference resolve(Reference reference, SchemasImage registry, Access access) {
-        checkText(reference.name());
-        var target = reference.target();
-        var live = registry.subject(target.subject()).versions(false);
-        if (target.version() == -1 && !live.isEmpty()) {
-            target = new SubjectVersion(target.subject(), live.getLast().number());
+    private static Reference resolve(
+            Reference spelled, String context, SchemasImage registry, Access access) {
+        var reference =
+                Reference.in(
+                        context, spelled.name(), spelled.subject(), spelled.target().version());
+        var latest = registry.subject(reference.target().subject()).latest();
+        if (reference.target().version() == SchemaReader.LATEST && latest != null) {
+            reference = Reference.in(context, spelled.name(), spelled.subject(), latest.number());
         }
-        access.requireRead(target, registry);
-        if (registry.version(target) == null) {
+        access.requireRead(reference.target(), registry);
+        if (registry.version(reference.target()) == null) {
             throw RegistryError.INVALID_SCHEMA.with(
                     "Invalid schema. The reference %s names %s, which does not exist. Register that first."
-                            .formatted(quote(reference.name()), target));
+                            .formatted(quote(reference.name()), reference.target()));
         }
-        return new Reference(reference.name(), target);
-    }
-
-    /// With MD5 and without lengths, this is the GUID that Confluent's registry assigns.
-    private static UUID digest(
-            String algorithm, String text, List<Reference> references, boolean withLengths) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance(algorithm);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("the JDK does not provide " + algorithm, impossible);
-        }
-        Consumer<String> add =
-                each ->
-                        digest.update(
-                                ((withLengths ? each.length() + ":" : "") + each).getBytes(UTF_8));
-        add.accept(text);
-        for (var reference : references) {
-            add.accept(reference.name());
-            add.accept(reference.target().subject());
-            digest.update(
-                    ByteBuffer.allocate(Integer.BYTES)
-                            .putInt(reference.target().version())
-                            .array());
-        }
-        var bytes = ByteBuffer.wrap(digest.digest());
-        return new UUID(bytes.getLong(), bytes.getLong());
+        return reference;
     }
 }

@@ -1,15 +1,18 @@
 package io.moldau.broker.registry.subject;
 
 import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.StoredSchema.Reference;
+import io.moldau.metadata.schema.SubjectImage.Version;
 import io.moldau.proto.registry.SchemaType;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -32,6 +35,23 @@ public final class References {
     public static ParsedSchema parse(
             StoredSchema schema, SchemasImage registry, Deadline deadline) {
         return parse(schema.type(), schema.text(), schema.references(), registry, deadline);
+    }
+
+    /// Returns empty for an imported schema that is invalid here.
+    public static Optional<ParsedSchema> tryParse(
+            StoredSchema schema, SchemasImage registry, Deadline deadline) {
+        try {
+            return Optional.of(parse(schema, registry, deadline));
+        } catch (InvalidSchemaException | RegistryException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Returns the versions that a schema refers to directly.
+    static List<Version> targets(StoredSchema schema, SchemasImage registry) {
+        return schema.references().stream()
+                .map(each -> Objects.requireNonNull(registry.version(each.target())))
+                .toList();
     }
 
     static ParsedSchema parse(

@@ -1,61 +1,111 @@
 package io.moldau.broker.registry.subject;
 
 import io.moldau.broker.registry.format.Deadline;
+import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
+import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectImage.Version;
 import io.moldau.metadata.schema.SubjectVersion;
 import io.moldau.proto.registry.AddVersion;
+import io.moldau.proto.registry.Contract;
 import io.moldau.proto.registry.Mode;
 import io.moldau.proto.registry.SchemaType;
 import io.moldau.proto.registry.SubjectChange;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// Looks up, checks and registers the schema of one request.
+///
+/// @param subject an alias stands for its target
 @NullMarked
 public record Registrar(SchemaStore store, Access access, String subject, SchemaRequest request) {
-    private static final String NEW_SCHEMA = "the new schema";
-
-    /// @param existing the version that has the schema already
-    private record Checked(Candidate candidate, Optional<Version> existing) {}
+    private static final String REGISTER = "RegisterSchema";
 
     /// @param registry has the references of the schema
     public record Registered(SchemasImage registry, int version, StoredSchema schema) {}
 
+    /// @param existing the version that has the schema already
+    /// @param added otherwise, the schema of the new version
+    private record Checked(@Nullable Version existing, @Nullable StoredSchema added) {}
+
+    /// A subject of the default context that lacks the schema is also sought in the other contexts.
     public Found lookUp(boolean withDeleted) {
-        access.requireDescribe(subject);
+        var target = resolved(AclOperation.DESCRIBE);
         var registry = store.current();
-        var versions = SchemaReader.existing(registry, subject, withDeleted);
-        return find(versions, registry)
-                .map(version -> new Found(registry, subject, version))
-                .orElseThrow(() -> RegistryError.SCHEMA_NOT_FOUND.with("Schema not found"));
+        var places = SchemaReader.inContexts(registry, target.subject).toList();
+        var found =
+                places.isEmpty()
+                        ? Optional.<Found>empty()
+                        : store.parsing(
+                                deadline -> target.lookUp(places, withDeleted, registry, deadline));
+        return found.orElseThrow(() -> {
+            var _ = SchemaReader.existing(registry, target.subject, withDeleted);
+            return RegistryError.SCHEMA_NOT_FOUND.with("Schema not found");
+        });
     }
 
-    private Optional<Version> find(List<Version> versions, SchemasImage registry) {
-        return store.parsing(deadline ->
-                match(
-                        Candidate.of(request, registry, access, deadline),
-                        versions,
-                        registry,
-                        deadline));
+    private Optional<Found> lookUp(
+            List<SubjectImage> places,
+            boolean withDeleted,
+            SchemasImage registry,
+            Deadline deadline) {
+        for (var place : places) {
+            var versions = place.versions(withDeleted);
+            try {
+                var found =
+                        versions.isEmpty()
+                                ? Optional.<Version>empty()
+                                : deadline.scoped(() ->
+                                        in(place.name()).lookUp(versions, registry, deadline));
+                if (found.isPresent()) {
+                    return Optional.of(new Found(registry, place.name(), found.get()));
+                }
+            } catch (InvalidSchemaException | RegistryException invalid) {
+                if (place.name().equals(subject)) {
+                    throw invalid;
+                }
+                // The references are not in that context.
+            }
+        }
+        return Optional.empty();
     }
 
-    /// Returns why the subject's level rejects the schema.
+    private Optional<Version> lookUp(
+            List<Version> versions, SchemasImage registry, Deadline deadline) {
+        var candidate = Candidate.of(request, subject, registry, access, deadline);
+        var finder = finder(candidate, registry, deadline);
+        var found =
+                Stream.of(
+                                request.contract(),
+                                inherited(registry),
+                                Contracts.withoutEmptyParts(request.contract()))
+                        .distinct()
+                        .flatMap(contract -> finder.find(versions, contract).stream())
+                        .findFirst();
+        if (found.isEmpty()) {
+            var _ = candidate.valid();
+        }
+        return found;
+    }
+
+    /// Returns why the subject's settings reject the schema.
     ///
     /// @param number the only version to compare with; null for those that a registration checks
     public List<String> check(@Nullable Integer number) {
-        access.requireDescribe(subject);
-        var registry = store.current();
+        return resolved(AclOperation.DESCRIBE).check(number, store.current());
+    }
+
+    private List<String> check(@Nullable Integer number, SchemasImage registry) {
         var live = registry.subject(subject).versions(false);
         if (number != null && number != SchemaReader.LATEST && live.isEmpty()) {
             throw RegistryError.VERSION_NOT_FOUND.with("Version %s not found.".formatted(number));
@@ -65,10 +115,10 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                         ? live
                         : List.of(SchemaReader.find(registry, subject, number, false).version());
         return store.checking(deadline -> {
-            var candidate = Candidate.of(request, registry, access, deadline);
-            return match(candidate, versions, registry, deadline).isPresent()
+            var candidate = Candidate.of(request, subject, registry, access, deadline);
+            return existing(candidate, versions, registry, deadline).isPresent()
                     ? List.of()
-                    : problems(candidate, versions, registry, deadline);
+                    : problems(candidate, inherited(registry), versions, registry, deadline);
         });
     }
 
@@ -77,54 +127,131 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
     /// @param skipsCheck whether to register an incompatible schema, or one with the ID of a
     ///   deleted one
     public Registered register(boolean skipsCheck) {
-        access.require(AclOperation.WRITE, subject, "RegisterSchema");
+        var target = resolved(AclOperation.WRITE);
         if (skipsCheck) {
-            access.require(AclOperation.ALTER_CONFIGS, subject, "RegisterSchema");
+            access.require(AclOperation.ALTER_CONFIGS, target.subject, REGISTER);
         }
-        var current = store.current();
-        if (request.id() == null && request.version() == null) {
-            // Serializers register what exists, which must wait for no check.
-            var live = current.subject(subject).versions(false);
-            var existing = live.isEmpty() ? Optional.<Version>empty() : find(live, current);
-            if (existing.isPresent()) {
-                return new Registered(
-                        current, existing.get().number(), current.schemaOf(existing.get()));
-            }
+        return target.findRegistered().orElseGet(() -> target.registerNew(skipsCheck));
+    }
+
+    /// Serializers register what exists, which must wait for no check.
+    private Optional<Registered> findRegistered() {
+        var registry = store.current();
+        var live = registry.subject(subject).versions(false);
+        if (request.id() != null || request.number() != null || live.isEmpty()) {
+            return Optional.empty();
         }
+        return store.parsing(deadline ->
+                        existing(
+                                Candidate.of(request, subject, registry, access, deadline),
+                                live,
+                                registry,
+                                deadline))
+                .map(version -> registered(version, registry));
+    }
+
+    private Registered registerNew(boolean skipsCheck) {
         return store.changing(
                 subject,
                 registry -> {
                     var checked =
                             store.checking(deadline -> prepare(registry, skipsCheck, deadline));
-                    return checked.existing()
-                            .map(version ->
-                                    new Registered(
-                                            registry, version.number(), registry.schemaOf(version)))
-                            .orElseGet(() -> add(checked.candidate(), registry, skipsCheck));
+                    return checked.existing() != null
+                            ? registered(checked.existing(), registry)
+                            : add(Objects.requireNonNull(checked.added()), registry, skipsCheck);
                 });
     }
 
-    private Checked prepare(SchemasImage registry, boolean skipsCheck, Deadline deadline) {
-        var candidate = Candidate.of(request, registry, access, deadline);
-        var mode = registry.effectiveSettings(subject).getMode();
-        boolean imports = mode == Mode.IMPORT && request.id() != null;
-        var live = registry.subject(subject).versions(false);
+    private Registrar resolved(AclOperation operation) {
+        return in(
+                access.resolve(
+                        operation,
+                        subject,
+                        store,
+                        operation == AclOperation.WRITE ? REGISTER : Access.DESCRIBE));
+    }
+
+    private Registrar in(String other) {
+        return new Registrar(store, access, other, request);
+    }
+
+    private static Registered registered(Version version, SchemasImage registry) {
+        return new Registered(registry, version.number(), registry.schemaOf(version));
+    }
+
+    private VersionFinder finder(Candidate candidate, SchemasImage registry, Deadline deadline) {
+        return new VersionFinder(candidate, registry, normalizes(registry), deadline);
+    }
+
+    /// Returns the version that a registration would repeat.
+    private Optional<Version> existing(
+            Candidate candidate, List<Version> versions, SchemasImage registry, Deadline deadline) {
+        var finder = finder(candidate, registry, deadline);
+        var number = request.number();
+        boolean isOnlyLatest = request.version() != null && number == null && store.hasContexts();
         var eligible =
-                registry.subject(subject).versions(imports && request.version() != null).stream()
-                        .filter(each ->
-                                request.version() == null || request.version() == each.number())
-                        .filter(each -> request.id() == null || request.id() == each.schemaId())
-                        .toList();
-        var existing = match(candidate, eligible, registry, deadline);
+                (isOnlyLatest && !versions.isEmpty() ? List.of(versions.getLast()) : versions)
+                        .stream()
+                                .filter(each -> number == null || number == each.number())
+                                .filter(each ->
+                                        request.id() == null || request.id() == each.schemaId())
+                                .toList();
+        if (number != null || request.id() != null) {
+            return finder.findExactly(eligible, requested());
+        }
+        var contracts = new LinkedHashSet<Contract>();
+        boolean hasDefaults = Contracts.hasDefaults(registry.effectiveSettings(subject));
+        if (!hasDefaults) {
+            contracts.add(requested());
+        }
+        if (!isOnlyLatest || hasDefaults) {
+            contracts.add(inherited(registry));
+        }
+        if (!hasDefaults && latestContract(registry).equals(Contract.getDefaultInstance())) {
+            contracts.add(Contracts.withoutEmptyParts(requested()));
+        }
+        return contracts.stream().flatMap(each -> finder.find(eligible, each).stream()).findFirst();
+    }
+
+    private Checked prepare(SchemasImage registry, boolean skipsCheck, Deadline deadline) {
+        var candidate = Candidate.of(request, subject, registry, access, deadline);
+        var settings = registry.effectiveSettings(subject);
+        boolean imports = settings.getMode() == Mode.IMPORT && request.id() != null;
+        var versions =
+                registry.subject(subject)
+                        .versions(imports && request.number() != null && !store.hasContexts());
+        var existing = existing(candidate, versions, registry, deadline);
         if (existing.isPresent()) {
-            return new Checked(candidate, existing);
+            return new Checked(existing.get(), null);
         }
         if (imports) {
-            // IDs are global.
-            access.require(AclOperation.ALTER, SchemasImage.GLOBAL, "RegisterSchema");
-            return new Checked(candidate, existing);
+            // An ID belongs to all subjects of its context.
+            access.require(AclOperation.ALTER, SchemasImage.GLOBAL, REGISTER);
+            return new Checked(null, candidate.toStored(request, requested(), registry));
         }
+        var _ = candidate.valid();
+        requireNewVersionAllowed(candidate.schema(), registry);
+        var contract = inherited(registry);
+        if (store.hasContexts() && (request.version() != null || Contracts.hasVersion(contract))) {
+            contract = Contracts.withVersion(contract, nextNumber(registry));
+        }
+        var problems =
+                problems(
+                        candidate, contract, skipsCheck ? List.of() : versions, registry, deadline);
+        if (!problems.isEmpty()) {
+            throw RegistryError.INCOMPATIBLE_SCHEMA.with(
+                    "The schema is incompatible with the subject '%s', whose level is %s. %s"
+                            .formatted(
+                                    subject,
+                                    settings.getCompatibility(),
+                                    String.join(" ", problems)));
+        }
+        return new Checked(null, candidate.toStored(request, contract, registry));
+    }
+
+    private void requireNewVersionAllowed(StoredSchema schema, SchemasImage registry) {
         SubjectChanges.requireWritable(registry, subject);
+        var mode = registry.effectiveSettings(subject).getMode();
         if (mode == Mode.IMPORT || request.id() != null) {
             throw RegistryError.NOT_PERMITTED.with(
                     (mode == Mode.IMPORT
@@ -132,71 +259,89 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                                     : "Subject %s is not in import mode, so the registry assigns the id.")
                             .formatted(subject));
         }
-        if (request.version() != null && request.version() != nextNumber(registry)) {
+        var number = request.number();
+        if (number != null && number != nextNumber(registry)) {
             throw RegistryError.INVALID_SCHEMA.with(
                     "Invalid schema. The next version is %s, not %s."
-                            .formatted(nextNumber(registry), request.version()));
+                            .formatted(nextNumber(registry), number));
         }
-        for (var reference : candidate.schema().references()) {
+        for (var reference : schema.references()) {
             if (Objects.requireNonNull(registry.version(reference.target())).deleted()) {
                 throw RegistryError.INVALID_SCHEMA.with(
                         "Invalid schema. It refers to %s, which is deleted."
                                 .formatted(reference.target()));
             }
         }
-        var problems = problems(candidate, skipsCheck ? List.of() : live, registry, deadline);
-        if (!problems.isEmpty()) {
-            throw RegistryError.INCOMPATIBLE_SCHEMA.with(
-                    "The schema is incompatible with the subject '%s', whose level is %s. %s"
-                            .formatted(
-                                    subject,
-                                    registry.effectiveSettings(subject).getCompatibility(),
-                                    String.join(" ", problems)));
-        }
-        return new Checked(candidate, existing);
     }
 
     private List<String> problems(
-            Candidate candidate, List<Version> versions, SchemasImage registry, Deadline deadline) {
-        candidate.parsed().validate(true, deadline);
-        return CompatibilityCheck.problems(
-                candidate.parsed(),
-                NEW_SCHEMA,
-                registry.effectiveSettings(subject).getCompatibility(),
-                versions,
-                registry,
-                deadline);
+            Candidate candidate,
+            Contract contract,
+            List<Version> versions,
+            SchemasImage registry,
+            Deadline deadline) {
+        var settings = registry.effectiveSettings(subject);
+        var parsed = candidate.valid();
+        parsed.validate(
+                !settings.hasValidateNewSchemas() || settings.getValidateNewSchemas(), deadline);
+        return CompatibilityCheck.problemsOfNew(
+                parsed, contract, settings, versions, registry, deadline);
     }
 
-    private Registered add(Candidate candidate, SchemasImage registry, boolean skipsCheck) {
+    private Registered add(StoredSchema schema, SchemasImage registry, boolean skipsCheck) {
         access.requireNewVersion(subject);
-        int number = request.version() != null ? request.version() : nextNumber(registry);
-        if (registry.subject(subject).version(number) != null) {
+        int number = Objects.requireNonNullElseGet(request.number(), () -> nextNumber(registry));
+        var replaced = registry.subject(subject).version(number);
+        if (replaced != null && !(replaced.deleted() && store.hasContexts())) {
             throw RegistryError.NOT_PERMITTED.with(
                     "There is another schema or id in %s."
                             .formatted(new SubjectVersion(subject, number)));
         }
+        if (replaced != null
+                && !(replaced.key().equals(schema.key())
+                        && registry.schemaOf(replaced).isSameAs(schema, false))) {
+            access.require(AclOperation.DELETE, subject, REGISTER);
+        }
         var add =
                 AddVersion.newBuilder()
-                        .setSchema(
-                                candidate
-                                        .schema()
-                                        .withId(Objects.requireNonNullElse(request.id(), 0))
-                                        .toProto())
+                        .setSchema(schema.toProto())
                         .setNumber(number)
                         .setTimeMs(store.nowMs())
                         .setKeepsId(request.id() != null)
                         .setReusesDeletedId(skipsCheck)
-                        .setNormalizes(normalizes(registry))
-                        .addAllReferencedIds(candidate.referencedIds());
+                        .setReplacesDeleted(replaced != null)
+                        // The order of members never counts in Avro.
+                        .setNormalizes(normalizes(registry) || schema.type() == SchemaType.AVRO);
+        References.targets(schema, registry).forEach(each -> add.addReferencedIds(each.schemaId()));
         var outcome =
                 store.submit(
                         registry,
                         SubjectChange.newBuilder().setSubject(subject).setAdd(add),
                         access,
-                        "RegisterSchema",
-                        Map.of("version", number));
+                        REGISTER,
+                        replaced == null
+                                ? Map.of("version", number)
+                                : Map.of("version", number, "replacedId", replaced.schemaId()));
         return new Registered(registry, number, ((Outcome.SchemaRegistered) outcome).schema());
+    }
+
+    /// Clients send empty metadata, which must not need a feature level.
+    private Contract requested() {
+        return store.hasContexts()
+                ? request.contract()
+                : Contracts.withoutEmptyParts(request.contract());
+    }
+
+    private Contract inherited(SchemasImage registry) {
+        return Contracts.inherit(
+                requested(), latestContract(registry), registry.effectiveSettings(subject));
+    }
+
+    private Contract latestContract(SchemasImage registry) {
+        var latest = registry.subject(subject).latest();
+        return latest == null
+                ? Contract.getDefaultInstance()
+                : registry.schemaOf(latest).contract();
     }
 
     private int nextNumber(SchemasImage registry) {
@@ -206,30 +351,5 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
 
     private boolean normalizes(SchemasImage registry) {
         return request.normalizes() || registry.effectiveSettings(subject).getNormalize();
-    }
-
-    /// Avro's serializers send a schema with its references inlined, which also matches.
-    private Optional<Version> match(
-            Candidate candidate, List<Version> versions, SchemasImage registry, Deadline deadline) {
-        var schema = candidate.schema();
-        Predicate<StoredSchema> isInlined =
-                stored ->
-                        schema.type() == SchemaType.AVRO
-                                && schema.references().isEmpty()
-                                && !stored.references().isEmpty()
-                                && References.parse(stored, registry, deadline)
-                                        .formatted("resolved")
-                                        .equals(Optional.of(candidate.parsed().canonicalText()));
-        boolean normalizes = normalizes(registry);
-        return Stream.<Predicate<StoredSchema>>of(
-                        stored -> stored.isSameAs(schema, false),
-                        stored -> normalizes && stored.isSameAs(schema, true),
-                        isInlined)
-                .map(matches ->
-                        versions.reversed().stream()
-                                .filter(each -> matches.test(registry.schemaOf(each)))
-                                .findFirst())
-                .flatMap(Optional::stream)
-                .findFirst();
     }
 }

@@ -24,6 +24,7 @@ public enum RegistryError {
     INVALID_SUBJECT(42208),
     SCHEMA_TOO_LARGE(42209),
     INVALID_RULE_SET(42210),
+    CONTEXT_NOT_EMPTY(42211),
     BUSY(42901),
     TIMED_OUT(50002);
 
@@ -31,6 +32,10 @@ public enum RegistryError {
 
     RegistryError(int code) {
         this.code = code;
+    }
+
+    public boolean matches(RegistryException rejection) {
+        return rejection.code() == code;
     }
 
     public RegistryException with(String message) {

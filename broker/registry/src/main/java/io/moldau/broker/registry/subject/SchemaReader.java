@@ -1,20 +1,25 @@
 package io.moldau.broker.registry.subject;
 
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemaId;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectImage.Version;
 import io.moldau.metadata.schema.SubjectVersion;
+import io.moldau.proto.registry.Contract;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
@@ -38,15 +43,70 @@ public record SchemaReader(SchemaStore store, Access access) {
     /// A schema with the state that has it.
     public record Identified(SchemasImage registry, StoredSchema schema) {}
 
-    /// The schema of an ID never changes, so only a miss waits for the quorum.
-    public Identified byId(int id) {
-        var key = new SchemaId("", id);
-        return identify(
-                registry -> registry.schemas().containsKey(key) ? Set.of(key) : Set.of(), id);
+    /// The schema of an ID never changes, so only a miss or a doubt about the context waits for the
+    /// quorum.
+    ///
+    /// @param scope a context, or a subject that probably has the schema
+    public Identified byId(int id, String scope) {
+        var local = store.local();
+        var subject = local.resolveAlias(scope);
+        if (Contexts.of(subject).isEmpty()
+                && !subject.isEmpty()
+                && !has(local.subject(subject), id)) {
+            var _ = store.current();
+        }
+        return identify(registry -> locate(registry, id, registry.resolveAlias(scope)), id);
+    }
+
+    /// Prefers a context in which the subject has the ID.
+    private static Set<SchemaId> locate(SchemasImage registry, int id, String scope) {
+        var context =
+                inContexts(registry, scope)
+                        .filter(subject -> has(subject, id))
+                        .findFirst()
+                        .map(subject -> Contexts.of(subject.name()))
+                        .orElse(Contexts.of(scope));
+        return registry.schema(context, id) == null ? Set.of() : Set.of(new SchemaId(context, id));
+    }
+
+    private static boolean has(SubjectImage subject, int id) {
+        return subject.versions().stream().anyMatch(version -> version.schemaId() == id);
+    }
+
+    /// Returns the subject, and if it names no context, those with its name in the other contexts.
+    /// Each has versions.
+    static Stream<SubjectImage> inContexts(SchemasImage registry, String subject) {
+        var others =
+                Contexts.of(subject).isEmpty() && !subject.isEmpty()
+                        ? registry.otherContexts().map(context -> context + subject)
+                        : Stream.<String>empty();
+        return Stream.concat(Stream.of(subject), others)
+                .map(registry::subject)
+                .filter(each -> !each.versions().isEmpty());
     }
 
     public Identified byGuid(UUID guid) {
         return identify(registry -> registry.idsByGuid().get(guid), guid);
+    }
+
+    /// Returns a version that has the schema and that the user may see, preferably one of `scope`.
+    public Optional<Found> useOf(Identified found, String scope) {
+        var registry = found.registry();
+        var name = Contexts.nameIn(registry.resolveAlias(scope));
+        return access
+                .describable(registry.uses().get(found.schema().key()), SubjectVersion::subject)
+                .stream()
+                .map(use ->
+                        new Found(
+                                registry,
+                                use.subject(),
+                                Objects.requireNonNull(registry.version(use))))
+                .min(
+                        Comparator.comparing(
+                                        (Found use) -> !Contexts.nameIn(use.subject()).equals(name))
+                                .thenComparing(use -> use.version().deleted())
+                                .thenComparing(Found::subject)
+                                .thenComparingInt(use -> -use.version().number()));
     }
 
     private Identified identify(Function<SchemasImage, Set<SchemaId>> ids, Object name) {
@@ -75,9 +135,9 @@ public record SchemaReader(SchemaStore store, Access access) {
     }
 
     /// Returns the IDs with this GUID that the user may read.
-    public List<Integer> idsOf(UUID guid) {
+    public List<SchemaId> idsOf(UUID guid) {
         var registry = byGuid(guid).registry();
-        return readableIds(registry, registry.idsByGuid().get(guid)).map(SchemaId::id).toList();
+        return readableIds(registry, registry.idsByGuid().get(guid)).toList();
     }
 
     private Stream<SchemaId> readableIds(SchemasImage registry, Set<SchemaId> ids) {
@@ -96,11 +156,12 @@ public record SchemaReader(SchemaStore store, Access access) {
     }
 
     /// Returns the versions that have a schema, as far as the user may see them.
-    public List<SubjectVersion> uses(int id, boolean withDeleted) {
+    public List<SubjectVersion> uses(int id, String scope, boolean withDeleted) {
         var _ = store.current();
-        var registry = byId(id).registry();
+        var found = byId(id, scope);
+        var registry = found.registry();
         return access
-                .describable(registry.uses().get(new SchemaId("", id)), SubjectVersion::subject)
+                .describable(registry.uses().get(found.schema().key()), SubjectVersion::subject)
                 .stream()
                 .filter(use ->
                         withDeleted || !Objects.requireNonNull(registry.version(use)).deleted())
@@ -113,38 +174,116 @@ public record SchemaReader(SchemaStore store, Access access) {
         var matching =
                 registry.subjects().values().stream()
                         .filter(each ->
-                                !each.versions().isEmpty() && each.name().startsWith(prefix))
+                                !each.versions().isEmpty()
+                                        && SubjectNames.matches(each.name(), prefix))
                         .toList();
         return access.describable(matching, SubjectImage::name).stream()
                 .sorted(Comparator.comparing(SubjectImage::name))
                 .toList();
     }
 
+    /// Returns the aliases that `prefix` selects, by their targets, as far as the user may see
+    /// both.
+    public Map<String, List<String>> aliases(SchemasImage registry, String prefix) {
+        var names =
+                registry.subjects().keySet().stream()
+                        .filter(name ->
+                                SubjectNames.matches(name, prefix)
+                                        && !registry.resolveAlias(name).equals(name))
+                        .sorted()
+                        .toList();
+        return access
+                .describable(access.describable(names, name -> name), registry::resolveAlias)
+                .stream()
+                .collect(Collectors.groupingBy(registry::resolveAlias));
+    }
+
+    /// Returns the prefixes of the default context, and of those in which the user may see a
+    /// subject.
+    public List<String> contexts() {
+        var registry = store.current();
+        var others = registry.otherContexts();
+        if (registry.otherContexts().findAny().isPresent() && !access.mayDescribeCluster()) {
+            var visible = subjects(registry, ":.").stream().map(each -> Contexts.of(each.name()));
+            others = others.filter(visible.collect(Collectors.toSet())::contains);
+        }
+        return Stream.concat(
+                        Stream.of(Contexts.DEFAULT),
+                        others.sorted(Comparator.comparing(Contexts::name)))
+                .toList();
+    }
+
+    /// Returns the subject or the target of the alias, which the user may describe.
+    public String resolve(String subject) {
+        return access.resolve(AclOperation.DESCRIBE, subject, store, Access.DESCRIBE);
+    }
+
     /// Returns at least one version.
-    public List<Version> versions(SchemasImage registry, String subject, boolean withDeleted) {
+    public List<Version> versions(String subject, boolean withDeleted) {
+        var target = resolve(subject);
+        return existing(store.current(), target, withDeleted);
+    }
+
+    /// Returns at least one version, also a deleted one, and follows no alias.
+    public List<Version> ownVersions(String subject, SchemasImage registry) {
         access.requireDescribe(subject);
-        return existing(registry, subject, withDeleted);
+        return existing(registry, subject, true);
+    }
+
+    /// Returns the last version whose metadata has these properties.
+    public Found withMetadata(String subject, Map<String, String> properties, boolean withDeleted) {
+        var target = resolve(subject);
+        var registry = store.current();
+        return existing(registry, target, withDeleted).reversed().stream()
+                .map(version -> new Found(registry, target, version))
+                .filter(found -> has(found.schema().contract(), properties))
+                .findFirst()
+                .orElseThrow(() -> RegistryError.SCHEMA_NOT_FOUND.with("Schema not found"));
+    }
+
+    private static boolean has(Contract contract, Map<String, String> properties) {
+        return contract.hasMetadata()
+                && properties.entrySet().stream()
+                        .allMatch(each ->
+                                each.getValue()
+                                        .equals(Contracts.property(contract, each.getKey())));
     }
 
     /// A consumer resolves references with a number and `withDeleted`, which then needs no quorum.
+    /// A version that the default context lacks is sought in the others.
     public Found version(String subject, int number, boolean withDeleted) {
         var name = new SubjectVersion(subject, number);
         var local = store.local();
         var registry =
-                withDeleted && local.version(name) != null && access.mayRead(List.of(name), local)
+                withDeleted
+                                && local.version(name) != null
+                                && local.resolveAlias(subject).equals(subject)
+                                && access.mayRead(List.of(name), local)
                         ? local
                         : store.current();
-        access.requireRead(name, registry);
-        return find(registry, subject, number, withDeleted);
+        var target = registry.resolveAlias(subject);
+        if (!target.equals(subject)) {
+            access.requireRead(name, registry);
+        }
+        var place =
+                inContexts(registry, target)
+                        .filter(each -> {
+                            var version = number == LATEST ? each.latest() : each.version(number);
+                            return version != null && (withDeleted || !version.deleted());
+                        })
+                        .findFirst()
+                        .map(SubjectImage::name)
+                        .orElse(target);
+        access.requireRead(new SubjectVersion(place, number), registry);
+        return find(registry, place, number, withDeleted);
     }
 
     /// Returns the IDs of the schemas that refer to a version.
     public List<Integer> referrers(String subject, int number, boolean withDeleted) {
-        access.requireDescribe(subject);
-        var registry = store.current();
-        var users =
-                registry.versionsReferringTo(
-                        find(registry, subject, number, true).name(), withDeleted);
+        var _ = resolve(subject);
+        var found = version(subject, number, true);
+        var registry = found.registry();
+        var users = registry.versionsReferringTo(found.name(), withDeleted);
         return access.describable(users, SubjectVersion::subject).stream()
                 .map(use -> Objects.requireNonNull(registry.version(use)).schemaId())
                 .distinct()

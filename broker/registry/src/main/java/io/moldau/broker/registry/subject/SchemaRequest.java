@@ -1,6 +1,7 @@
 package io.moldau.broker.registry.subject;
 
 import io.moldau.metadata.schema.StoredSchema.Reference;
+import io.moldau.proto.registry.Contract;
 import io.moldau.proto.registry.SchemaType;
 import java.util.List;
 import java.util.UUID;
@@ -9,14 +10,22 @@ import org.jspecify.annotations.Nullable;
 
 /// A schema as a client sends it.
 ///
-/// @param references a version of -1 stands for the latest
+/// @param text empty for that of the latest version, whose type and references then apply too
+/// @param references as they are spelled; a version of -1 stands for the latest
 /// @param id kept in the mode IMPORT, as are `version` and `guid`
+/// @param version [SchemaReader#LATEST] for the next one, unless the latest has the schema
 @NullMarked
 public record SchemaRequest(
         SchemaType type,
         String text,
         List<Reference> references,
+        Contract contract,
         boolean normalizes,
         @Nullable Integer id,
         @Nullable Integer version,
-        @Nullable UUID guid) {}
+        @Nullable UUID guid) {
+    /// Returns the number that the version must have.
+    @Nullable Integer number() {
+        return version == null || version == SchemaReader.LATEST ? null : version;
+    }
+}

@@ -5,9 +5,12 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryAccount;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.decision.FeatureDecisions;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.command.RegistryDecisions;
 import io.moldau.proto.registry.RegistryChange;
@@ -20,6 +23,7 @@ import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and changes the registry's state in the metadata quorum, [for one request][#forRequest].
 ///
@@ -167,12 +171,11 @@ public final class SchemaStore {
             Access access,
             String request,
             Map<String, ?> details) {
+        requireLevel(change);
         change.setRevision(checked.subject(change.getSubject()).revision())
-                .setGlobalRevision(checked.subject(SchemasImage.GLOBAL).revision());
-        var submitted =
-                store.submit(
-                        new MetadataCommand.ChangeRegistry(
-                                RegistryChange.newBuilder().setSubject(change).build()));
+                .setGlobalRevision(checked.subject(Contexts.of(change.getSubject())).revision())
+                .setRootRevision(checked.subject(Contexts.ROOT).revision());
+        var submitted = store.submit(commandOf(RegistryChange.newBuilder().setSubject(change)));
         var outcome = submitted.exceptionally(_ -> null).join();
         if (outcome instanceof Outcome.Rejected rejected
                 && rejected.error() == RegistryDecisions.STALE) {
@@ -195,18 +198,73 @@ public final class SchemaStore {
         return outcome;
     }
 
-    /// Makes the registry assign only higher IDs.
-    public void reserveIds(int lastId, Access access) {
-        access.require(AclOperation.ALTER, SchemasImage.GLOBAL, "ReserveSchemaIds");
-        var submitted =
-                store.submit(
-                        new MetadataCommand.ChangeRegistry(
-                                RegistryChange.newBuilder().setNextId(lastId + 1L).build()));
-        access.onChange(
-                "ReserveSchemaIds", SchemasImage.GLOBAL, Map.of("maxId", lastId), submitted);
-        if (await(submitted) instanceof Outcome.Rejected rejected) {
-            throw RegistryError.NOT_PERMITTED.with(rejected.message());
+    /// Makes a context assign only higher IDs.
+    public void reserveIds(String context, int lastId, Access access) {
+        change(
+                RegistryChange.newBuilder().setNextId(lastId + 1L).setContext(context),
+                access,
+                "ReserveSchemaIds",
+                context.isEmpty()
+                        ? Map.of("maxId", lastId)
+                        : Map.of("maxId", lastId, "context", Contexts.name(context)));
+    }
+
+    /// Keeps the settings of the context.
+    public void deleteContext(String context, Access access) {
+        change(
+                RegistryChange.newBuilder().setDeleteContext(context),
+                access,
+                "DeleteSchemaContext",
+                Map.of("context", Contexts.name(context)));
+    }
+
+    private void change(
+            RegistryChange.Builder change, Access access, String request, Map<String, ?> details) {
+        access.require(AclOperation.ALTER, SchemasImage.GLOBAL, request);
+        requireLevel(change);
+        var submitted = store.submit(commandOf(change));
+        access.onChange(request, SchemasImage.GLOBAL, details, submitted);
+        if (await(submitted) instanceof Outcome.Rejected(var error, var message)) {
+            throw (error == RegistryDecisions.NOT_EMPTY
+                            ? RegistryError.CONTEXT_NOT_EMPTY
+                            : RegistryError.NOT_PERMITTED)
+                    .with(message);
         }
+    }
+
+    /// Returns true if the cluster has the feature level of contexts and contracts.
+    boolean hasContexts() {
+        return store.image().supports(FeatureLevel.SCHEMA_CONTEXTS);
+    }
+
+    void requireLevel(SubjectChange.Builder change) {
+        requireLevel(RegistryChange.newBuilder().setSubject(change));
+    }
+
+    private void requireLevel(RegistryChange.Builder change) {
+        if (!hasContexts()) {
+            awaitBarrier();
+            throwIfRejected(FeatureDecisions.checkSupported(commandOf(change), store.image()));
+        }
+    }
+
+    /// Throws unless the limits on metadata admit this change `times` times.
+    void requireRoom(SubjectChange.Builder change, int times) {
+        var command = commandOf(RegistryChange.newBuilder().setSubject(change));
+        var check = store.newLimitCheck();
+        for (int i = 0; i < times; i++) {
+            throwIfRejected(check.add(command));
+        }
+    }
+
+    private static void throwIfRejected(Outcome.@Nullable Rejected rejection) {
+        if (rejection != null) {
+            throw RegistryError.NOT_PERMITTED.with(rejection.message());
+        }
+    }
+
+    private static MetadataCommand commandOf(RegistryChange.Builder change) {
+        return new MetadataCommand.ChangeRegistry(change.build());
     }
 
     long nowMs() {

@@ -1,6 +1,10 @@
 package io.moldau.broker.registry.subject;
 
+import com.google.protobuf.MessageLite;
+import io.moldau.broker.admin.route.ApiException;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
+import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectImage.Version;
 import io.moldau.proto.registry.DeleteVersions;
 import io.moldau.proto.registry.Mode;
@@ -11,13 +15,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes versions, and reads and changes settings, for one request.
 ///
-/// @param subject [SchemasImage#GLOBAL] for the global settings
+/// @param subject or a context, for its settings. Only a deletion follows an alias.
 @NullMarked
 public record SubjectChanges(SchemaStore store, Access access, String subject) {
     private static final String DELETE = "DeleteSchemas";
@@ -25,7 +31,19 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
 
     /// Returns the numbers of the deleted versions.
     public List<Integer> deleteSubject(boolean isPermanent) {
-        access.require(AclOperation.DELETE, subject, DELETE);
+        return resolved().deleteAll(isPermanent);
+    }
+
+    public int deleteVersion(int number, boolean isPermanent) {
+        return resolved().deleteOne(number, isPermanent);
+    }
+
+    private SubjectChanges resolved() {
+        return new SubjectChanges(
+                store, access, access.resolve(AclOperation.DELETE, subject, store, DELETE));
+    }
+
+    private List<Integer> deleteAll(boolean isPermanent) {
         return store.changing(
                 subject,
                 registry -> {
@@ -45,8 +63,7 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
                 });
     }
 
-    public int deleteVersion(int number, boolean isPermanent) {
-        access.require(AclOperation.DELETE, subject, DELETE);
+    private int deleteOne(int number, boolean isPermanent) {
         return store.changing(
                 subject,
                 registry -> {
@@ -95,11 +112,11 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
         return numbers;
     }
 
-    /// Every user may read the global settings, which apply to all subjects.
+    /// Every user may read the settings of a context, which apply to all its subjects.
     ///
     /// @param isEffective false for only those that the subject has itself
     public Settings settings(boolean isEffective) {
-        if (!subject.equals(SchemasImage.GLOBAL)) {
+        if (!Contexts.isContext(subject)) {
             access.requireDescribe(subject);
         }
         var registry = store.current();
@@ -108,7 +125,7 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
                 : registry.subject(subject).settings();
     }
 
-    /// Changes the compatibility and the normalization. Returns the former settings.
+    /// Changes the settings other than the mode. Returns the former settings.
     public Settings alterConfig(UnaryOperator<Settings.Builder> edit) {
         return alter(edit, registry -> requireWritable(registry, subject));
     }
@@ -119,19 +136,54 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
         return alter(
                 settings -> mode == null ? settings.clearMode() : settings.setMode(mode),
                 registry -> {
-                    var affected =
-                            subject.equals(SchemasImage.GLOBAL)
-                                    ? registry.subjects().values()
-                                    : List.of(registry.subject(subject));
                     if (mode == Mode.IMPORT
                             && !isForced
                             && registry.effectiveSettings(subject).getMode() != Mode.IMPORT
-                            && affected.stream()
-                                    .anyMatch(each -> !each.versions(false).isEmpty())) {
+                            && affected(registry).anyMatch(each -> each.latest() != null)) {
                         throw RegistryError.NOT_PERMITTED.with(
                                 "There are schemas already, so the mode IMPORT needs force=true.");
                     }
                 });
+    }
+
+    /// Removes the modes of a context's subjects, one after another.
+    public void clearModesOfSubjects() {
+        access.require(AclOperation.ALTER_CONFIGS, subject, ALTER);
+        var names =
+                affected(store.current())
+                        .filter(each -> each.settings().hasMode() && !each.name().equals(subject))
+                        .map(SubjectImage::name)
+                        .sorted()
+                        .toList();
+        if (access.describable(names, name -> name).size() < names.size()) {
+            // The usual denial would reveal the subject.
+            throw ApiException.of(
+                    Errors.TOPIC_AUTHORIZATION_FAILED,
+                    "A subject whose topic you may not describe has a mode, so nothing was changed.");
+        }
+        names.forEach(name -> access.require(AclOperation.ALTER_CONFIGS, name, ALTER));
+        for (var name : names) {
+            var _ = new SubjectChanges(store, access, name).alterMode(null, false);
+        }
+    }
+
+    /// Returns the subjects to which the settings of this one apply.
+    private Stream<SubjectImage> affected(SchemasImage registry) {
+        return Contexts.isContext(subject)
+                ? registry.subjects().values().stream()
+                        .filter(each ->
+                                subject.equals(Contexts.ROOT)
+                                        || Contexts.of(each.name()).equals(subject))
+                : Stream.of(registry.subject(subject));
+    }
+
+    /// Checks new settings of this subject.
+    void checkSettings(Settings before, Settings after) {
+        Contracts.checkSize(after);
+        if (!after.getAlias().isEmpty() && !after.getAlias().equals(before.getAlias())) {
+            // Whoever uses the alias acts on its target.
+            access.requireDescribe(Contexts.qualify(Contexts.of(subject), after.getAlias()));
+        }
     }
 
     private Settings alter(UnaryOperator<Settings.Builder> edit, Consumer<SchemasImage> check) {
@@ -143,10 +195,16 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
                     var before = registry.subject(subject).settings();
                     var after = edit.apply(before.toBuilder()).build();
                     if (!after.equals(before)) {
+                        checkSettings(before, after);
                         var details = new TreeMap<String, String>();
+                        // Metadata may be sensitive.
                         after.getAllFields()
                                 .forEach((field, value) ->
-                                        details.put(field.getName(), value.toString()));
+                                        details.put(
+                                                field.getName(),
+                                                value instanceof MessageLite
+                                                        ? "set"
+                                                        : value.toString()));
                         var _ =
                                 store.submit(
                                         registry,
@@ -167,8 +225,10 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
             throw RegistryError.NOT_PERMITTED.with(
                     "%s is in read-only mode. Change its mode first."
                             .formatted(
-                                    subject.equals(SchemasImage.GLOBAL)
-                                            ? "The registry"
+                                    Contexts.isContext(subject)
+                                            ? subject.isEmpty()
+                                                    ? "The registry"
+                                                    : "The context " + Contexts.name(subject)
                                             : "Subject " + subject));
         }
     }

@@ -122,6 +122,7 @@ function SchemaText({ detail }) {
       h(CopyButton, { value: detail.schema, label: "Copy the schema" }),
     ),
     detail.references.map((each) => p(null, mono(each.name), " is ", subjectLink(each.subject, each.version))),
+    detail.contract.map((each) => p(null, muted(`${each.kind} `), mono(each.name), ": ", text(each.value))),
     against ? errorNotice(compared.error) : null,
     difference && [
       verdict(detail.version, difference.against, difference.backward),
