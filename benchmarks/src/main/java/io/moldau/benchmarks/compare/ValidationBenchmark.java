@@ -99,6 +99,7 @@ public final class ValidationBenchmark implements Callable<Integer> {
         options.systems = List.of(BrokerType.MOLDAU);
         options.workloads = List.of(Workload.PRODUCE);
         options.brokerSettings.put("schema.registry.listen", registry);
+        options.brokerSettings.put("log.segment.delete.delay.ms", "0");
         options.brokerSettings.putAll(brokerSettings);
         options.requireFiles();
         var home = Files.createTempDirectory(Files.createDirectories(directory), "validation-");

@@ -292,6 +292,13 @@ final class IntendedDifferences {
                                     NOTHING,
                                     SOMETHING),
                     byDesign(
+                                    "Topics have settings for the validation of records against the schema registry, most of them with Confluent's names.")
+                            .rule(
+                                    "CreateTopics|DescribeConfigs",
+                                    ".*\\.configs\\[(confluent|schema)\\.[a-z.]+\\]",
+                                    NOTHING,
+                                    SOMETHING),
+                    byDesign(
                                     "The APIs of Kafka's share coordinator and UnregisterController are not advertised.")
                             .rule("ApiVersions", "api_keys\\[(8[3-7]|94)\\]", SOMETHING, NOTHING),
                     byDesign(

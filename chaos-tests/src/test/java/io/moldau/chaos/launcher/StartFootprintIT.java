@@ -35,6 +35,7 @@ class StartFootprintIT {
                     "io.moldau.broker.backup.",
                     "io.moldau.broker.objectstore.",
                     "io.moldau.broker.tiering.",
+                    "io.moldau.broker.validation.",
                     "io.opentelemetry.",
                     "org.apache.avro.",
                     "org.apache.kafka.clients.consumer.internals.",
