@@ -11,6 +11,7 @@ import io.moldau.testing.Prerequisites;
 import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,6 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// a reference, and read those of all others. Each topic is named after its format.
 @Tag(Tier.FULL)
 class OutsideClientsIT {
+    private static final String ORDERS = "registry_confluent_kafka_python.py";
+    private static final String NESTED_MESSAGES = "registry_nested_messages.py";
+
     private final String address = "127.0.0.1:" + AcceptanceSupport.freePort();
     private final String url = "http://" + address;
 
@@ -33,7 +38,7 @@ class OutsideClientsIT {
     @ValueSource(booleans = {false, true})
     void eachClientReadsWhatAllHaveWritten(boolean pythonRegistersFirst) throws Exception {
         var node = Programs.confluentNode(url);
-        var python = python();
+        var python = python(ORDERS);
         var writers = pythonRegistersFirst ? List.of(python, node) : List.of(node, python);
         try (var broker =
                 AcceptanceSupport.startBroker(
@@ -60,11 +65,59 @@ class OutsideClientsIT {
         }
     }
 
+    /// `consume` counts the messages of the stored text, as the Java client does.
     @Test
-    void thePythonClientPassesTheLinter() throws Exception {
+    void aNestedMessageAfterAMapIsReadAsItself(@TempDir Path directory) throws Exception {
+        var python = python(NESTED_MESSAGES);
+        var node =
+                List.of(
+                        "node",
+                        DriverScripts.extract("registry_nested_messages.mjs").toString(),
+                        Programs.nodeClient().toString(),
+                        url);
+        var file =
+                Files.writeString(
+                        directory.resolve("event.proto"),
+                        """
+                        syntax = "proto3";
+                        message Event {
+                          map<string, string> tags = 1;
+                          message Deposit { string deposit = 1; }
+                          message Withdrawal { string withdrawal = 1; }
+                        }
+                        """);
+        try (var broker =
+                AcceptanceSupport.startBroker(
+                        "nested-messages", "schema.registry.listen=" + address)) {
+            CliInvocation.run(
+                    "schemas",
+                    "register",
+                    "protobuf-value",
+                    file.toString(),
+                    "-b",
+                    broker.bootstrap());
+
+            assertThat(Programs.output(python, List.of("protobuf", "look-up")))
+                    .containsExactly("40403");
+            var values = new ArrayList<String>();
+            values.addAll(Programs.output(python, List.of("protobuf", "register")));
+            values.addAll(Programs.output(python, List.of("protobuf", "look-up")));
+            values.addAll(Programs.output(node, List.of("protobuf")));
+            values.replaceAll(value -> "protobuf " + value);
+
+            assertThat(consume(broker.bootstrap(), values))
+                    .containsExactlyInAnyOrder(
+                            "{\"deposit\":\"5\"}", "{\"deposit\":\"5\"}", "{\"withdrawal\":\"5\"}");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ORDERS, NESTED_MESSAGES})
+    void thePythonClientPassesTheLinter(String script) throws Exception {
         assertThat(
                         Programs.output(
-                                List.of("flake8", "--max-line-length=120"), python().subList(1, 2)))
+                                List.of("flake8", "--max-line-length=120"),
+                                python(script).subList(1, 2)))
                 .isEmpty();
     }
 
@@ -106,29 +159,16 @@ class OutsideClientsIT {
                         .get();
             }
         }
-        return Programs.output(
-                List.of(AcceptanceSupport.executable().toString()),
-                List.of(
-                        "consume",
-                        "avro",
-                        "protobuf",
-                        "json_schema",
-                        "-e",
-                        "--value-format",
-                        "auto",
-                        "-f",
-                        "%s\\n",
-                        "-b",
-                        bootstrap));
+        var arguments = new ArrayList<>(List.of("consume"));
+        values.stream().map(value -> value.split(" ", 2)[0]).distinct().forEach(arguments::add);
+        arguments.addAll(List.of("-e", "--value-format", "auto", "-f", "%s\\n", "-b", bootstrap));
+        return Programs.output(List.of(AcceptanceSupport.executable().toString()), arguments);
     }
 
-    private List<String> python() {
+    private List<String> python(String script) {
         var python = AcceptanceSupport.client("python").resolve("bin/python");
         Prerequisites.require(Files.exists(python), "run .ci/install -Pfull");
-        return List.of(
-                python.toString(),
-                DriverScripts.extract("registry_confluent_kafka_python.py").toString(),
-                url);
+        return List.of(python.toString(), DriverScripts.extract(script).toString(), url);
     }
 
     private List<String> flink() {

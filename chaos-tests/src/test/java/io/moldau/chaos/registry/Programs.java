@@ -7,6 +7,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,15 +17,23 @@ public final class Programs {
 
     /// Returns the command of Confluent's serializers for Node.js.
     public static List<String> confluentNode(String registryUrl) {
-        var checkout = AcceptanceSupport.checkout();
-        Prerequisites.require(
-                Files.isDirectory(
-                        checkout.resolve("chaos-tests/clients/confluent-serializers/node_modules")),
-                "run 'npm ci' in the directory chaos-tests/clients/confluent-serializers");
+        var _ = nodeClient();
         return List.of(
                 "node",
-                checkout.resolve("broker/admin/src/test/js/confluent.js").toString(),
+                AcceptanceSupport.checkout()
+                        .resolve("broker/admin/src/test/js/confluent.js")
+                        .toString(),
                 registryUrl);
+    }
+
+    /// Returns the directory in which Confluent's serializers for Node.js are installed.
+    static Path nodeClient() {
+        var directory =
+                AcceptanceSupport.checkout().resolve("chaos-tests/clients/confluent-serializers");
+        Prerequisites.require(
+                Files.isDirectory(directory.resolve("node_modules")),
+                "run 'npm ci' in the directory chaos-tests/clients/confluent-serializers");
+        return directory;
     }
 
     /// Returns the lines of the standard output. The test fails if the program does.

@@ -5,8 +5,11 @@ import static io.moldau.broker.app.RegistryTestClient.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
 import java.util.UUID;
@@ -23,6 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Confluent's API on three nodes. Each change is read from another node at once.
 class RegistryApiTest {
     private static final String CUSTOMER = "{'type':'record','name':'Customer','fields':[]}";
+    private static final String PROTOBUF = ",'schemaType':'PROTOBUF'";
+    private static final String CLIENT = "Confluent-Client-Version";
 
     @TempDir static Path directory;
     private static InProcessNodes nodes;
@@ -50,6 +55,53 @@ class RegistryApiTest {
                                         "POST /subjects/descriptor/versions",
                                         body(descriptor, ",'schemaType':'PROTOBUF'")))
                 .contains(descriptor);
+    }
+
+    @Test
+    void aLookupFindsOnlyASchemaThatNumbersMessagesLikeTheClient() throws IOException {
+        var text = "syntax = 'proto3'; message A { %s message B {} message C {} }";
+        int written = first.add("nested", text.formatted("map<string, string> m = 1;"), PROTOBUF);
+        var compiled =
+                text.formatted(
+                        "repeated MEntry m = 1; message MEntry { option map_entry = true; string key = 1; string value = 2; }");
+        int counting = first.add("nested-compiled", compiled, PROTOBUF);
+        var serialized =
+                first.send("GET /schemas/ids/%s/schema?format=serialized".formatted(counting));
+        var descriptor =
+                FileDescriptorProto.parseFrom(Base64.getDecoder().decode(serialized)).toBuilder()
+                        .setName("a.proto")
+                        .build();
+        var body = body(Base64.getEncoder().encodeToString(descriptor.toByteArray()), PROTOBUF);
+        var python = second.with(CLIENT, "python/2.14.0");
+        var java = second.with(CLIENT, "java/8.3.1");
+        first.send("PUT /config/nested", "{'normalize':true}");
+
+        assertThat(python.send("POST /subjects/nested?normalize=true", body)).startsWith("40403");
+        assertThat(python.send("POST /subjects/nested-compiled?normalize=true", body))
+                .contains("'id':" + counting);
+        assertThat(second.with(CLIENT, "javascript/1.8.0").send("POST /subjects/nested", body))
+                .contains("'id':" + written);
+        assertThat(java.send("POST /subjects/nested", body(compiled, PROTOBUF)))
+                .startsWith("40403");
+        assertThat(java.send("POST /subjects/nested?normalize=true", body(compiled, PROTOBUF)))
+                .contains("'id':" + written);
+    }
+
+    @Test
+    void theJavaClientReadsItsOwnProtobufTextAndNoEdition() {
+        var java = first.with(CLIENT, "java/8.3.1");
+        var text = "message Own { optional Own a = 1; }";
+        int own = java.add("own-text", text, PROTOBUF);
+        int edition = first.add("edition", "edition = '2023'; message Own {}", PROTOBUF);
+        var route = "GET /schemas/ids/%s/schema";
+
+        assertThat(second.send(route.formatted(own))).isEqualTo(text);
+        assertThat(second.add("own-text", text.replace(" Own a", " .Own a"), PROTOBUF))
+                .isEqualTo(own);
+        assertThat(first.send(route.formatted(edition))).startsWith("edition = '2023';");
+        var forJava = java.send(route.formatted(edition));
+        assertThat(forJava).startsWith("syntax = 'proto2';");
+        assertThat(java.add("edition", forJava, PROTOBUF)).isEqualTo(edition);
     }
 
     @Test

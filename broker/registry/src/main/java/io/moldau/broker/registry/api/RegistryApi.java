@@ -62,7 +62,7 @@ public final class RegistryApi implements LocalRegistry {
             URI target,
             RequestBody body,
             ExchangeMemory memory,
-            boolean acceptsNewFields) {
+            ClientTraits client) {
         long startNanos = clock.monotonicNanos();
         var route = RequestStats.NO_ROUTE;
         try {
@@ -73,7 +73,7 @@ public final class RegistryApi implements LocalRegistry {
                             : target.getRawSchemeSpecificPart().split("\\?", 2)[0];
             var match = routes.find(method, Objects.requireNonNullElse(path, ""));
             route = match.route().name();
-            return respond(access, match, target, body, memory, acceptsNewFields);
+            return respond(access, match, target, body, memory, client);
         } catch (RuntimeException failure) {
             stats.onFailed(route, failure);
             throw failure;
@@ -88,7 +88,7 @@ public final class RegistryApi implements LocalRegistry {
             URI target,
             RequestBody body,
             ExchangeMemory memory,
-            boolean acceptsNewFields) {
+            ClientTraits client) {
         var query = Query.parse(Objects.requireNonNullElse(target.getRawQuery(), ""));
         var method = match.route().method();
         boolean isRead = method.equals("GET");
@@ -103,7 +103,7 @@ public final class RegistryApi implements LocalRegistry {
                         query,
                         body,
                         memory,
-                        acceptsNewFields);
+                        client);
         var result =
                 isRead
                         ? memory.repeatable(() -> handle(match.route(), request))
@@ -148,7 +148,7 @@ public final class RegistryApi implements LocalRegistry {
                         new URI(target),
                         RequestBody.of(body, memory),
                         memory,
-                        true);
+                        ClientTraits.LOCAL);
             } catch (URISyntaxException _) {
                 throw ApiException.invalid("The target is malformed.");
             }

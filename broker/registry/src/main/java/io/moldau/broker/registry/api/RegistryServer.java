@@ -17,6 +17,7 @@ import io.moldau.broker.http.HttpReply;
 import io.moldau.broker.http.HttpServer;
 import io.moldau.broker.http.HttpService;
 import io.moldau.broker.http.HttpTls;
+import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.broker.registry.subject.Access;
 import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.broker.registry.subject.RegistryException;
@@ -123,15 +124,19 @@ public final class RegistryServer implements HttpService {
             api.stats().onFailed(RequestStats.NO_ROUTE, rejection);
             throw rejection;
         }
-        boolean acceptsNewFields =
-                Boolean.parseBoolean(exchange.headers().get("Confluent-Accept-Unknown-Properties"));
+        var headers = exchange.headers();
+        var client =
+                new ClientTraits(
+                        ClientLibrary.of(
+                                headers.get("Confluent-Client-Version"), headers.get("User-Agent")),
+                        Boolean.parseBoolean(headers.get("Confluent-Accept-Unknown-Properties")));
         return api.respond(
                 new Access(call),
                 exchange.method(),
                 exchange.target(),
                 body,
                 exchange.memory(),
-                acceptsNewFields);
+                client);
     }
 
     private static RequestBody bodyOf(HttpExchange exchange, ApiCall call) throws IOException {

@@ -22,8 +22,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// A request of Confluent's API that matches a route.
-///
-/// @param acceptsNewFields whether the response may have fields that old clients reject
 @NullMarked
 record Request(
         SchemaStore store,
@@ -32,8 +30,12 @@ record Request(
         Query query,
         RequestBody body,
         ExchangeMemory memory,
-        boolean acceptsNewFields) {
+        ClientTraits client) {
     private static final int GENERATED_BYTES_MAX = 32 << 20;
+
+    boolean acceptsNewFields() {
+        return client.acceptsNewFields();
+    }
 
     SchemaReader reader() {
         return new SchemaReader(store, access);

@@ -69,6 +69,7 @@ final class SchemaBody {
                 text,
                 references(json),
                 contract,
+                request.client().library(),
                 request.flag("normalize"),
                 id,
                 version,

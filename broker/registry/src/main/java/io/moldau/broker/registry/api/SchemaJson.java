@@ -1,7 +1,7 @@
 package io.moldau.broker.registry.api;
 
+import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.broker.registry.subject.References;
-import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
@@ -10,6 +10,8 @@ import io.moldau.metadata.schema.SubjectVersion;
 import io.moldau.proto.registry.SchemaType;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /// Renders schemas for the response to a request.
@@ -17,6 +19,10 @@ import org.jspecify.annotations.NullMarked;
 /// @param qualifiesReferences whether they name their contexts even if the request does not ask
 @NullMarked
 record SchemaJson(Request request, boolean qualifiesReferences) {
+    private static final Set<String> PROTOBUF_FORMATS =
+            Set.of("serialized", "ignore_extensions", "proto2");
+    private static final Pattern EDITION = Pattern.compile("\\bedition\\s*+=\\s*+[\"']20");
+
     SchemaJson(Request request) {
         this(request, false);
     }
@@ -24,13 +30,10 @@ record SchemaJson(Request request, boolean qualifiesReferences) {
     /// Returns the text in the request's `format`, if the schema's type has that one and the
     /// registry can parse it.
     String text(StoredSchema schema, SchemasImage registry) {
-        var format = request.query().getOrDefault("format", "");
-        if (schema.type() == SchemaType.PROTOBUF && format.equals("ignore_extensions")) {
-            throw RegistryException.unsupported("the format ignore_extensions");
-        }
+        var format = formatOf(schema);
         boolean applies =
                 schema.type() == SchemaType.PROTOBUF
-                        ? format.equals("serialized")
+                        ? PROTOBUF_FORMATS.contains(format)
                         : schema.type() == SchemaType.AVRO && format.equals("resolved");
         return !applies
                 ? schema.text()
@@ -42,13 +45,29 @@ record SchemaJson(Request request, boolean qualifiesReferences) {
                                                 .orElse(schema.text())));
     }
 
+    /// Confluent's Java client cannot parse a file that has an edition.
+    private String formatOf(StoredSchema schema) {
+        var format = request.query().getOrDefault("format", "");
+        return schema.type() == SchemaType.PROTOBUF
+                        && isJava()
+                        && !PROTOBUF_FORMATS.contains(format)
+                        && EDITION.matcher(schema.text()).find()
+                ? "proto2"
+                : format;
+    }
+
+    private boolean isJava() {
+        return request.client().library() == ClientLibrary.JAVA;
+    }
+
     Map<String, Object> of(StoredSchema schema, SchemasImage registry) {
         return of(schema, text(schema, registry));
     }
 
     /// A client that has sent a descriptor caches the response under the ID, and cannot parse text.
+    /// Java's can, and needs the stored one, whose messages may have other indexes.
     Map<String, Object> ofRegistered(StoredSchema schema, SchemasImage registry, String sent) {
-        if (schema.type() != SchemaType.PROTOBUF) {
+        if (schema.type() != SchemaType.PROTOBUF || isJava()) {
             return of(schema, registry);
         }
         return sent.strip().matches("[A-Za-z0-9+/]++=*+") ? of(schema, sent) : of(schema, registry);

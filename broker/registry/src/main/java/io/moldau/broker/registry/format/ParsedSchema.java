@@ -83,6 +83,9 @@ public interface ParsedSchema {
     /// @param isStrict the setting `validateNewSchemas`
     default void validate(boolean isStrict, Deadline deadline) {}
 
+    /// Applies the further rules of the setting `validateFields`.
+    default void validateFields() {}
+
     /// Returns the names of the fields that are not nested in another field.
     default Set<String> topLevelFields() {
         return Set.of();

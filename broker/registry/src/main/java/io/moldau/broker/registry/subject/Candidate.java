@@ -3,7 +3,6 @@ package io.moldau.broker.registry.subject;
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import io.moldau.broker.registry.format.CheckLimitException;
-import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.format.ParsedSchema;
@@ -82,7 +81,7 @@ record Candidate(
                 stored(
                         context,
                         type,
-                        keepsText ? request.text() : parsed.canonicalText(),
+                        keepsText ? request.text() : parsed.storedText(request.client()),
                         references,
                         Digests.of(type + parsed.canonicalText(), references),
                         Digests.of(type + parsed.normalizedText(), byName));
@@ -92,10 +91,9 @@ record Candidate(
     private static ParsedSchema parse(
             SchemaRequest request, Function<String, ParsedSchema> parser) {
         var parsed = parser.apply(request.text());
-        if (request.normalizes()
-                && request.id() == null
-                && !parsed.textOfClient(ClientLibrary.OTHER, true).equals(parsed.canonicalText())) {
-            parsed = parser.apply(parsed.textOfClient(ClientLibrary.OTHER, true));
+        if (request.id() == null) {
+            var text = parsed.textOfClient(request.client(), request.normalizes());
+            parsed = text.equals(parsed.canonicalText()) ? parsed : parser.apply(text);
         }
         checkText(parsed.canonicalText());
         return parsed;

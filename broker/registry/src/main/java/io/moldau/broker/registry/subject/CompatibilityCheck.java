@@ -33,6 +33,7 @@ public final class CompatibilityCheck {
             Deadline deadline) {
         var problems = new ArrayList<String>();
         if (settings.getValidateFields()) {
+            schema.validateFields();
             var reserved = Contracts.reservedFields(contract);
             if (!versions.isEmpty()) {
                 Contracts.reservedFields(registry.schemaOf(versions.getLast()).contract()).stream()

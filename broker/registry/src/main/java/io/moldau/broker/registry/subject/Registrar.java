@@ -50,7 +50,10 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                                 deadline -> target.lookUp(places, withDeleted, registry, deadline));
         return found.orElseThrow(() -> {
             var _ = SchemaReader.existing(registry, target.subject, withDeleted);
-            return RegistryError.SCHEMA_NOT_FOUND.with("Schema not found");
+            return RegistryError.SCHEMA_NOT_FOUND.with(
+                    request.type() == SchemaType.PROTOBUF
+                            ? "Schema not found. If a version differs only in the order of messages, or declares a map before a nested message, let the serializer register its own schema once."
+                            : "Schema not found");
         });
     }
 

@@ -1,5 +1,6 @@
 package io.moldau.broker.registry.subject;
 
+import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.metadata.schema.StoredSchema.Reference;
 import io.moldau.proto.registry.Contract;
 import io.moldau.proto.registry.SchemaType;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param text empty for that of the latest version, whose type and references then apply too
 /// @param references as they are spelled; a version of -1 stands for the latest
+/// @param normalizes whether the request itself asks for it, whatever the subject's setting
 /// @param id kept in the mode IMPORT, as are `version` and `guid`
 /// @param version [SchemaReader#LATEST] for the next one, unless the latest has the schema
 @NullMarked
@@ -20,6 +22,7 @@ public record SchemaRequest(
         String text,
         List<Reference> references,
         Contract contract,
+        ClientLibrary client,
         boolean normalizes,
         @Nullable Integer id,
         @Nullable Integer version,

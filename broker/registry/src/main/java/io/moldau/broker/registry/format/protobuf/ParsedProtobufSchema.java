@@ -191,6 +191,16 @@ public final class ParsedProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public void validateFields() {
+        var imports = file().toProto().getDependencyList();
+        if (imports.size() > compiled.declaredImports()) {
+            throw new InvalidSchemaException(
+                    "The Protobuf schema uses a type of %s, which validateFields requires it to import."
+                            .formatted(quote(imports.get(compiled.declaredImports()))));
+        }
+    }
+
+    @Override
     public Set<String> topLevelFields() {
         return ProtoLinker.withMessages(file()).getMessageTypes().stream()
                 .flatMap(type -> type.getFields().stream())

@@ -2,6 +2,7 @@ package io.moldau.broker.registry.format.protobuf;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import com.squareup.wire.schema.internal.parser.OptionElement;
@@ -47,6 +48,14 @@ final class ProtoOptions {
             } else if (!merge(textOf(option, scope), target)) {
                 raw.add(option);
             }
+        }
+        if (!target.isInitialized()) {
+            // The value of a custom option lacks a required field.
+            List.copyOf(target.getAllFields().keySet()).stream()
+                    .filter(FieldDescriptor::isExtension)
+                    .forEach(target::clearField);
+            raw.removeIf(OptionElement::isParenthesized);
+            options.stream().filter(OptionElement::isParenthesized).forEach(raw::add);
         }
         RawOptions.set(raw, target);
     }

@@ -56,6 +56,7 @@ class ParsedProtobufSchemaTest {
         assertThat(schema(schema.canonicalText(), references).canonicalText())
                 .isEqualTo(schema.canonicalText());
         assertThat(schema.file().getDependencies()).hasSize(1);
+        assertThatThrownBy(schema::validateFields).hasMessageContaining("requires it to import");
     }
 
     @Test
@@ -87,6 +88,14 @@ class ParsedProtobufSchemaTest {
                 .isEqualTo("syntax = \"proto3\";\n\noption %s;\n".formatted(option));
         assertThat(schema(schema.formatted("serialized").orElseThrow()).canonicalText())
                 .isEqualTo(schema.canonicalText());
+    }
+
+    @Test
+    void anOptionMayLackARequiredField() {
+        var text =
+                "import 'google/protobuf/descriptor.proto'; message O { required bool a = 1; optional bool b = 2; } extend google.protobuf.FileOptions { optional O o = 5000; } option (o).b = true;";
+
+        assertThat(schema(text).canonicalText()).contains("option (o).b = true;");
     }
 
     @Test
