@@ -261,6 +261,10 @@ declare namespace Api {
       request: { subject: string; version?: number | null; against?: number | null; };
       response: SubjectDetail;
     };
+    "GET /topics/{topic}/subjects": {
+      request: { topic: string; };
+      response: TopicSubjects;
+    };
     "GET /registry": {
       request: { target: string; };
       response: never;
@@ -934,6 +938,10 @@ declare namespace Api {
     items: Array<TopicStray>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
+  }
+  interface TopicSubjects {
+    hasKey: boolean;
+    hasValue: boolean;
   }
   interface TopicSummary {
     name: string;

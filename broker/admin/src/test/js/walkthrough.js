@@ -213,6 +213,32 @@ step("records are produced, resent and tailed", async () => {
   await press("Resume");
 });
 
+step("a record is encoded with the topic's schema", async () => {
+  await page.evaluate(async () => {
+    const { csrfToken } = await (await fetch("api/v1/session")).json();
+    const schema = JSON.stringify({ type: "record", name: "Draft", fields: [{ name: "pages", type: "int" }] });
+    const body = JSON.stringify({ schema });
+    await fetch("api/v1/registry", {
+      method: "POST",
+      headers: { "X-Moldau-Token": csrfToken },
+      body: JSON.stringify({ method: "POST", target: "/subjects/drafts-value/versions", body }),
+    });
+  });
+  await press("Produce");
+  await fill({ Value: '{"pages":"many"}' });
+  await press("Produce", dialog);
+  await dialog.getByRole("alert").filter({ hasText: "Field 'pages'" }).waitFor();
+  await fill({ "Value encoding": "text" });
+  await shows("--value-format text");
+  await fill({ Value: '{"pages":12}', "Value encoding": "auto" });
+  await submit("Produce", /moldau produce drafts --format json(?!.*--value-format)/);
+  await listsRecords(4);
+  await expand('{"pages":12}');
+  await press("Edit a copy", records.first());
+  assert.equal(await dialog.getByLabel("Value encoding").inputValue(), "avro");
+  await page.keyboard.press("Escape");
+});
+
 step("a deleted topic is restored, then purged", async () => {
   const remove = async () => {
     await open("topics/drafts");
@@ -230,7 +256,7 @@ step("a deleted topic is restored, then purged", async () => {
   // Until the topic is shown, only the navigation has a link of this name.
   await shows("Replicas and ISR");
   await follow("Records");
-  await listsRecords(3);
+  await listsRecords(4);
   await remove();
   await submit("Delete", "moldau topics delete drafts");
   await follow("Trash");

@@ -19,8 +19,8 @@ public final class ExitStatus {
     /// `cluster health`: the cluster rejects some reads or writes.
     public static final int UNAVAILABLE = 10;
 
-    /// `link verify` and `cluster check`: nothing wrong was found, but something could not be
-    /// checked. `chaos soak`: the run was too short.
+    /// `link verify`, `cluster check` and `schemas validate`: nothing wrong was found, but
+    /// something could not be checked. `chaos soak`: the run was too short.
     public static final int UNCHECKED = 11;
 
     /// `nodes check-removal`, `check-restart` and `await-safe-to-stop`: stopping a node would lose

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.cli.common.ByteClients;
-import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.ProduceResults;
 import io.moldau.cli.common.ProducerLeaderWatch;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// `kafka-console-producer`; see [KafkaTool].
 ///
 /// Lines are held as ISO 8859-1, one character for each byte, so that any bytes pass unchanged.
+/// Like the tool of Kafka that scripts expect, it applies no schema.
 final class KafkaConsoleProducer {
     static final Set<String> FLAGS =
             Set.of(
@@ -68,16 +68,14 @@ final class KafkaConsoleProducer {
         args.value("--request-required-acks").ifPresent(acks -> settings.put("acks", acks));
         client.checkConnection(settings);
 
-        var failure = new AtomicReference<Exception>();
+        var results = new ProduceResults();
         var in = new BufferedReader(new InputStreamReader(session.in(), ISO_8859_1));
         try (var producer = ByteClients.producer(settings);
                 var leaders = new ProducerLeaderWatch(session, producer, topic, null)) {
             String text;
-            while (failure.get() == null && (text = readLine(in)) != null) {
-                var _ =
-                        producer.send(
-                                record(text), (_, error) -> failure.compareAndSet(null, error));
-                if (failure.get() == null) {
+            while (!results.hasFailed() && (text = readLine(in)) != null) {
+                var _ = producer.send(record(text), results.forLine(lineNumber));
+                if (!results.hasFailed()) {
                     leaders.afterSend();
                 }
                 if (args.has("--sync")) {
@@ -86,11 +84,10 @@ final class KafkaConsoleProducer {
             }
             producer.flush();
         }
-        if (failure.get() != null) {
+        var failure = results.report(session.err()::println);
+        if (failure != null) {
             throw CliException.failure(
-                    "Not all records were produced to %s: %s"
-                            .formatted(
-                                    topic, CliErrors.toCliException(failure.get()).getMessage()));
+                    "Not all records were produced to %s: %s".formatted(topic, failure));
         }
         return ExitStatus.OK;
     }

@@ -128,7 +128,12 @@ final class ConsumedPartitions {
                 || record.offset() < endOf(new TopicPartition(record.topic(), record.partition()));
     }
 
-    private long endOf(TopicPartition partition) {
+    /// With `--exit`, these are not read.
+    Set<TopicPartition> withoutLeader() {
+        return waiting;
+    }
+
+    long endOf(TopicPartition partition) {
         return ends.getOrDefault(partition, 0L);
     }
 

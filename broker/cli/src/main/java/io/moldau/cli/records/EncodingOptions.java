@@ -8,8 +8,12 @@ import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.schema.AvroBytes;
 import io.moldau.cli.common.CliException;
+import java.util.List;
 import java.util.Properties;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +51,12 @@ final class EncodingOptions {
                     "bytes and quoted decimals have a character for each byte, as in Avro's own JSON encoding (default: Base64 and numbers)")
     private boolean isAvroJson;
 
+    @Option(
+            names = "--raw",
+            description =
+                    "send keys and values that have no format unchanged (default: encode them with the schema of TOPIC-key and TOPIC-value, if there is one)")
+    private boolean isRaw;
+
     private boolean hasNoticedBase64;
 
     /// See [FormatOptions#registry].
@@ -54,23 +64,38 @@ final class EncodingOptions {
         return formats.registry(properties);
     }
 
+    boolean usesOwnRegistry(Properties properties) {
+        return formats.otherRegistry(properties).isEmpty();
+    }
+
+    /// @param headers those of every record
     /// @param notices receives a line if the input may have been misread
     InputRecord.Encoders encoders(
-            String topic, CachingRegistryClient registry, Consumer<String> notices) {
+            String topic,
+            CachingRegistryClient registry,
+            Predicate<RecordPart> mayHaveSubject,
+            List<Header> headers,
+            Consumer<String> notices) {
+        Function<RecordPart, Encoder> encoderOf =
+                part -> {
+                    var options = formats.of(part);
+                    var encoder =
+                            part == RecordPart.KEY
+                                    ? encoder(options, registry, topic, keySchemaId, keySubject)
+                                    : encoder(
+                                            options, registry, topic, valueSchemaId, valueSubject);
+                    return isRaw || encoder.hasFormat() || part.hasSchemaHeader(headers)
+                            ? encoder
+                            : Encoder.ofTopic(
+                                    part,
+                                    schemas(registry, topic, options),
+                                    () -> mayHaveSubject.test(part),
+                                    "To send the %s without a schema, set --raw or another --%s-format."
+                                            .formatted(part.label(), part.label()));
+                };
         var encoders =
                 new InputRecord.Encoders(
-                        encoder(
-                                formats.of(RecordPart.KEY),
-                                registry,
-                                topic,
-                                keySchemaId,
-                                keySubject),
-                        encoder(
-                                formats.of(RecordPart.VALUE),
-                                registry,
-                                topic,
-                                valueSchemaId,
-                                valueSubject));
+                        encoderOf.apply(RecordPart.KEY), encoderOf.apply(RecordPart.VALUE));
         var bytes =
                 new AvroBytes(
                         isAvroJson,

@@ -10,6 +10,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.ListenerRegistry;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -130,14 +131,19 @@ final class FormatOptions {
     ///
     /// @param properties the client settings
     CachingRegistryClient registry(Properties properties) {
+        return otherRegistry(properties)
+                .map(CachingRegistryClient::new)
+                .orElseGet(() -> new CachingRegistryClient(new ListenerRegistry(properties)));
+    }
+
+    /// Returns empty if the cluster's own registry is used.
+    Optional<RegistryConfig> otherRegistry(Properties properties) {
         var settings = new HashMap<String, String>();
         properties.forEach((name, value) -> settings.put(name.toString(), value.toString()));
         if (registryUrl != null) {
             settings.put(RegistryConfig.URL, registryUrl);
         }
-        return RegistryConfig.of(settings)
-                .map(CachingRegistryClient::new)
-                .orElseGet(() -> new CachingRegistryClient(new ListenerRegistry(properties)));
+        return RegistryConfig.of(settings);
     }
 
     static CliException noSchema(CodecOptions options) {

@@ -89,11 +89,19 @@ final class LineRecordReader implements RecordReader {
                         "It has no key: it does not contain the delimiter %s."
                                 .formatted(delimiter));
             }
-            key = encode(Arrays.copyOfRange(value, 0, at), encoders.key());
+            key = encode(Arrays.copyOfRange(value, 0, at), keys());
             value = Arrays.copyOfRange(value, at + delimiterBytes.length, value.length);
         }
         return InputRecord.of(
-                key, emptyIsNull && value.length == 0 ? null : encode(value, encoders.value()));
+                key, emptyIsNull && value.length == 0 ? null : encode(value, values()));
+    }
+
+    private Encoder keys() {
+        return encoders.key().forText();
+    }
+
+    private Encoder values() {
+        return encoders.value().forText();
     }
 
     private static byte[] encode(byte[] bytes, Encoder encoder) {
@@ -102,7 +110,7 @@ final class LineRecordReader implements RecordReader {
                     "It is empty, as consume prints null. Write \"\" for an empty string, or set --empty-is-null for a tombstone.");
         }
         return encoder.hasFormat()
-                ? encoder.encodeText(Bytes.toText(ByteBuffer.wrap(bytes)))
+                ? encoder.explaining(() -> encoder.encodeText(Bytes.toText(ByteBuffer.wrap(bytes))))
                 : bytes;
     }
 
@@ -143,14 +151,13 @@ final class LineRecordReader implements RecordReader {
             b = in.read();
         }
         var bytes = buffer.toByteArray();
-        boolean isFirstEncoded =
-                (delimiter == null ? encoders.value() : encoders.key()).hasFormat();
+        boolean isFirstEncoded = (delimiter == null ? values() : keys()).hasFormat();
         boolean hasMark = line == 1 && hasUtf8Mark(bytes);
         boolean hasReturn = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
         keptByteOrderMark |= hasMark && !isFirstEncoded;
-        keptCarriageReturn |= hasReturn && !encoders.value().hasFormat();
+        keptCarriageReturn |= hasReturn && !values().hasFormat();
         int start = hasMark && isFirstEncoded ? BYTE_ORDER_MARK.length : 0;
-        int end = hasReturn && encoders.value().hasFormat() ? bytes.length - 1 : bytes.length;
+        int end = hasReturn && values().hasFormat() ? bytes.length - 1 : bytes.length;
         return end - start == bytes.length ? bytes : Arrays.copyOfRange(bytes, start, end);
     }
 }

@@ -5,16 +5,19 @@ import io.moldau.broker.records.file.CsvRowReader;
 import io.moldau.broker.records.file.InputRecord;
 import io.moldau.broker.records.file.JsonRecordReader;
 import io.moldau.broker.records.file.RecordReader;
+import io.moldau.broker.records.registry.RegistrySnapshot;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
+import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.common.ByteClients;
-import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauCommand;
+import io.moldau.cli.common.ProduceResults;
 import io.moldau.cli.common.ProducerLeaderWatch;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.cli.text.Words;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,11 +28,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,6 +49,7 @@ import picocli.CommandLine.Parameters;
         name = "produce",
         description = {
             "Produce records from standard input or a file: by default, each line is a record.",
+            "If the topic has a subject in the schema registry, the lines are encoded with its schema.",
             "echo 'k1:hello' | moldau produce greetings -K :"
         })
 public final class ProduceCommand extends MoldauCommand {
@@ -150,6 +151,8 @@ public final class ProduceCommand extends MoldauCommand {
     @Mixin private EncodingOptions encoding;
 
     private ProduceInput source;
+    private ListenerRegistry ownRegistry;
+    private @Nullable TopicValidator validator;
     private ImportRetention retention;
     private InputRecord.Encoders encoders;
     private byte @Nullable [] commonKey;
@@ -174,11 +177,25 @@ public final class ProduceCommand extends MoldauCommand {
                                 setting.name,
                                 properties.getOrDefault(setting.name, setting.defaultValue),
                                 setting.type);
-        try (var registry = encoding.registry(properties)) {
-            encoders = encoding.encoders(topic, registry, this::printNotice);
-            commonKey = key == null ? null : encoders.key().encodeText(key);
+        try (var registry = encoding.registry(properties);
+                var own = new ListenerRegistry(properties)) {
+            ownRegistry = own;
             commonHeaders = parsedHeaders();
+            var probe =
+                    encoding.usesOwnRegistry(properties)
+                            ? new SubjectProbe(client, properties, topic, registry)
+                            : null;
+            encoders =
+                    encoding.encoders(
+                            topic,
+                            registry,
+                            part -> probe == null || probe.mayHaveSubject(part),
+                            commonHeaders,
+                            this::printNotice);
             client.checkConnection(properties);
+            if (probe != null && encoders.value().dependsOnTopic()) {
+                var _ = probe.start(); // While the producer is created.
+            }
             // Other lines are sent as they are read, also from a redirected file.
             source =
                     isImport()
@@ -195,6 +212,8 @@ public final class ProduceCommand extends MoldauCommand {
     /// Reports each invalid line, up to a limit.
     private int dryRun(Properties properties) throws Exception {
         var limits = TopicLimits.of(client, topic, properties);
+        encodeCommonKey();
+        validator = validatorOf(limits);
         long valid = 0;
         int invalid = 0;
         try (var in = source.open()) {
@@ -208,6 +227,7 @@ public final class ProduceCommand extends MoldauCommand {
                     if (!input.isUncommitted()) {
                         var record = record(limits::partitionCount, input);
                         limits.check(record);
+                        validate(record);
                         retention.add(record);
                         valid++;
                     }
@@ -239,6 +259,7 @@ public final class ProduceCommand extends MoldauCommand {
 
     private int produce(Properties properties) throws Exception {
         try (var producer = ByteClients.producer(properties)) {
+            encodeCommonKey();
             long total = source.isRepeatable() ? check(producer, properties) : -1;
             try (var in = source.open();
                     var leaders = new ProducerLeaderWatch(session(), producer, topic, partition)) {
@@ -246,6 +267,38 @@ public final class ProduceCommand extends MoldauCommand {
             }
         }
         return ExitStatus.OK;
+    }
+
+    private @Nullable TopicValidator validatorOf(TopicLimits limits) {
+        var rule = limits.validation();
+        return rule == null || !rule.rejects()
+                ? null
+                : new TopicValidator(rule, new RegistrySnapshot(ownRegistry));
+    }
+
+    /// Predicts the topic's validation. Only a dry run depends on the registry for that.
+    private void validate(ProducerRecord<byte[], byte[]> record) {
+        try {
+            var invalid =
+                    validator == null
+                            ? null
+                            : validator.check(record.key(), record.value(), record.headers());
+            if (invalid != null) {
+                throw new CodecException("The topic would reject it. " + invalid.message());
+            }
+        } catch (SchemaLookupException unknown) {
+            if (isDryRun) {
+                throw unknown;
+            }
+            validator = null;
+        }
+    }
+
+    private void encodeCommonKey() {
+        if (key != null) {
+            var keys = encoders.key().forText();
+            commonKey = keys.explaining(() -> keys.encodeText(key));
+        }
     }
 
     /// Whether the input has stored records, with their timestamps and partitions.
@@ -302,6 +355,7 @@ public final class ProduceCommand extends MoldauCommand {
     private long check(KafkaProducer<byte[], byte[]> producer, Properties properties)
             throws Exception {
         var limits = TopicLimits.find(client, topic, properties);
+        validator = limits.map(this::validatorOf).orElse(null);
         try (var in = source.open()) {
             var reader = reader(in);
             long count = 0;
@@ -310,6 +364,7 @@ public final class ProduceCommand extends MoldauCommand {
                     var record = record(() -> producer.partitionsFor(topic).size(), input);
                     if (!input.isUncommitted()) {
                         limits.ifPresent(each -> each.check(record));
+                        validate(record);
                         retention.add(record);
                         count++;
                     }
@@ -330,21 +385,12 @@ public final class ProduceCommand extends MoldauCommand {
             RecordReader reader,
             long total)
             throws IOException {
-        var firstFailure = new AtomicReference<Exception>();
-        var acknowledged = new AtomicLong();
-        Callback onResult =
-                (_, failure) -> {
-                    if (failure == null) {
-                        acknowledged.incrementAndGet();
-                    } else {
-                        firstFailure.compareAndSet(null, failure);
-                    }
-                };
+        var results = new ProduceResults();
         var progress = new ProgressLine(session());
         long skipped = 0;
         CodecException invalid = null;
         try {
-            for (long read = 1; firstFailure.get() == null; read++) {
+            for (long read = 1; !results.hasFailed(); read++) {
                 var input = reader.next();
                 if (input == null) {
                     break;
@@ -356,15 +402,17 @@ public final class ProduceCommand extends MoldauCommand {
                     if (total < 0) {
                         retention.requireKept(record);
                     }
-                    var _ = producer.send(record, onResult);
-                    if (firstFailure.get() == null) {
+                    var _ = producer.send(record, results.forLine(reader.line()));
+                    if (!results.hasFailed()) {
                         leaders.afterSend();
                     }
                 }
                 if (read % PROGRESS_RECORDS == 0 && (total >= 0 || session().terminal())) {
                     progress.show(
                             "%s%s records sent"
-                                    .formatted(acknowledged, total < 0 ? "" : " of " + total));
+                                    .formatted(
+                                            results.acknowledged(),
+                                            total < 0 ? "" : " of " + total));
                 }
             }
         } catch (CodecException e) {
@@ -372,16 +420,15 @@ public final class ProduceCommand extends MoldauCommand {
         }
         producer.flush();
         progress.clear();
-        if (firstFailure.get() != null) {
+        var failure = results.report(this::printNotice);
+        if (failure != null) {
             throw CliException.failure(
                     "Not all records were produced to %s: %s %s"
                             .formatted(
-                                    topic,
-                                    CliErrors.toCliException(firstFailure.get()).getMessage(),
-                                    describeAcknowledged(acknowledged.get())));
+                                    topic, failure, describeAcknowledged(results.acknowledged())));
         }
         if (invalid != null) {
-            throw invalidInput(reader, invalid, acknowledged.get());
+            throw invalidInput(reader, invalid, results.acknowledged());
         }
         if (total < 0) {
             printNoticeOf(reader);
@@ -397,7 +444,7 @@ public final class ProduceCommand extends MoldauCommand {
                             .dim(
                                     "%s sent to %s"
                                             .formatted(
-                                                    Words.count(acknowledged.get(), "record"),
+                                                    Words.count(results.acknowledged(), "record"),
                                                     topic)));
         }
     }

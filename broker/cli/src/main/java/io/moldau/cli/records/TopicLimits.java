@@ -1,12 +1,17 @@
 package io.moldau.cli.records;
 
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.Lookups;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
@@ -16,10 +21,18 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// What an existing topic requires of records. A setting that the user may not read is not checked.
+///
+/// @param validation null if the topic has none; [#check] does not apply it
 @NullMarked
-public record TopicLimits(String topic, int partitionCount, boolean needsKeys, int batchBytesMax) {
+public record TopicLimits(
+        String topic,
+        int partitionCount,
+        boolean needsKeys,
+        int batchBytesMax,
+        @Nullable ValidationRule validation) {
     /// Fails if the topic does not exist. Unlike a producer's request for metadata, this creates
     /// none.
     ///
@@ -61,7 +74,14 @@ public record TopicLimits(String topic, int partitionCount, boolean needsKeys, i
                 config.map(each -> Lookups.value(each, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, ""))
                         .filter(bytes -> !bytes.isEmpty() && !isCompressed)
                         .map(Integer::parseInt)
-                        .orElse(Integer.MAX_VALUE));
+                        .orElse(Integer.MAX_VALUE),
+                config.map(each -> ValidationRule.of(topic, settingsOf(each))).orElse(null));
+    }
+
+    static Map<String, String> settingsOf(Config config) {
+        return config.entries().stream()
+                .filter(entry -> entry.value() != null)
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
 
     /// @throws CodecException if the topic would reject the record

@@ -8,6 +8,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.endpoint.ListenerRegistry;
+import io.moldau.cli.records.ValidateCommand;
 import io.moldau.cli.text.Table;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -35,6 +36,7 @@ import picocli.CommandLine.TypeConversionException;
             SchemaFileCommand.Register.class,
             SchemasCommand.SetCompatibility.class,
             SchemasCommand.Delete.class,
+            ValidateCommand.class,
             CopyCommand.Import.class,
             CopyCommand.Export.class
         })

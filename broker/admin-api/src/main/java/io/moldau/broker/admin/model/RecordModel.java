@@ -210,7 +210,8 @@ public final class RecordModel {
 
     /// A key or a value to produce. Either `text` or `base64` must be set.
     ///
-    /// @param encoding converts `text`; by default it is sent as UTF-8
+    /// @param encoding converts `text`; by default with the latest schema of `TOPIC-key` or
+    ///   `TOPIC-value`, and without such a subject as UTF-8
     public record NewData(
             @Nullable String text, @Nullable String base64, @Nullable Encoding encoding) {}
 

@@ -26,6 +26,9 @@ public final class SchemaModel {
     public record SubjectRequest(
             String subject, @Nullable Integer version, @Nullable Integer against) {}
 
+    /// Whether `TOPIC-key` and `TOPIC-value` have a version that is not deleted.
+    public record TopicSubjects(boolean hasKey, boolean hasValue) {}
+
     public record SchemaVersion(int version, int id, boolean deleted, long registeredAtMs) {}
 
     public record SchemaReference(String name, String subject, int version) {}

@@ -70,6 +70,7 @@ import io.moldau.broker.admin.model.SchemaModel.RegistryRequest;
 import io.moldau.broker.admin.model.SchemaModel.SubjectDetail;
 import io.moldau.broker.admin.model.SchemaModel.SubjectRequest;
 import io.moldau.broker.admin.model.SchemaModel.SubjectSummary;
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.SessionModel.Session;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
@@ -402,6 +403,11 @@ public final class ApiRoutes {
                     .summary(
                             "Returns a subject's versions, a schema and its difference from another")
                     .requires(new Permission.ByHandler("DESCRIBE on the subject's topic"));
+    public static final ApiRoute<TopicRequest, TopicSubjects> TOPIC_SUBJECTS =
+            route("GET /topics/{topic}/subjects", TopicRequest.class, TopicSubjects.class)
+                    .summary(
+                            "Tells whether the cluster has a subject for the topic's keys and values")
+                    .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
     public static final ApiRoute<RegistryRead, Download> REGISTRY_READ =
             route("GET /registry", RegistryRead.class, Download.class)
                     .summary("Passes a GET request of Confluent's API to the schema registry")

@@ -88,9 +88,13 @@ public final class NodeClient {
     /// Waits briefly until this node's metadata includes a change that another node made, so that
     /// the user's next request shows it.
     public void catchUp() {
+        catchUp(READ_TIMEOUT_MS);
+    }
+
+    public void catchUp(long timeoutMs) {
         store.barrier()
                 .handle((_, _) -> true)
-                .completeOnTimeout(false, READ_TIMEOUT_MS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(false, timeoutMs, TimeUnit.MILLISECONDS)
                 .join();
     }
 

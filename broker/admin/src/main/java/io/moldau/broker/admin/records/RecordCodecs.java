@@ -6,6 +6,7 @@ import io.moldau.broker.admin.cluster.LocalRegistry;
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.admin.model.RecordModel.Encoding;
 import io.moldau.broker.admin.model.RecordModel.RecordQuery;
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.SchemaRegistrySettings;
@@ -21,7 +22,9 @@ import io.moldau.broker.records.registry.TopicSchemas;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// static configuration, so no request can make the node call an address or read a file.
 /// Thread-safe.
 public final class RecordCodecs {
+    /// Records can be produced without a majority, so they must not wait long for one.
+    private static final long CATCH_UP_TIMEOUT_MS = 1_000;
+
     private final Map<String, String> settings = new HashMap<>();
     private final @Nullable LocalRegistry own;
     private @Nullable CachingRegistryClient registry;
@@ -91,6 +97,45 @@ public final class RecordCodecs {
                         encoding.schemaId(),
                         encoding.subject())
                 : Encoder.of(options, null);
+    }
+
+    /// Returns the encoder for text without an encoding.
+    Encoder topicEncoder(ApiCall call, RecordPart part, String topic, List<Header> headers) {
+        var remedy =
+                "To send the %s without a schema, select the format text.".formatted(part.label());
+        boolean mayHaveSubject =
+                RegistryConfig.of(settings).isPresent() || hasSubject(call, topic, part);
+        if (!mayHaveSubject || part.hasSchemaHeader(headers)) {
+            return Encoder.of(CodecOptions.of(part, null), null);
+        }
+        var source = registry();
+        if (source == null) {
+            throw ApiException.invalid(
+                    "The topic has the subject '%s-%s', but this node serves no schema registry. Use a node that has schema.registry.listen. %s"
+                            .formatted(topic, part.label(), remedy));
+        }
+        return Encoder.ofTopic(part, schemas(call, source, topic, part, true), () -> true, remedy)
+                .forText();
+    }
+
+    /// Reads the metadata, which a node without a registry has too.
+    public static TopicSubjects subjectsOf(ApiCall call, String topic) {
+        call.cluster().catchUp(CATCH_UP_TIMEOUT_MS);
+        var image = call.cluster().image().schemas();
+        Predicate<RecordPart> hasSubject =
+                part ->
+                        image
+                                .subject(image.resolveAlias(topic + "-" + part.label()))
+                                .versions()
+                                .stream()
+                                .anyMatch(version -> !version.deleted());
+        return new TopicSubjects(
+                hasSubject.test(RecordPart.KEY), hasSubject.test(RecordPart.VALUE));
+    }
+
+    private static boolean hasSubject(ApiCall call, String topic, RecordPart part) {
+        var subjects = subjectsOf(call, topic);
+        return part == RecordPart.KEY ? subjects.hasKey() : subjects.hasValue();
     }
 
     private static TopicSchemas schemas(

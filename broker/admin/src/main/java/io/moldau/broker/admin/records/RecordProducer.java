@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.records;
 
 import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.admin.model.RecordModel.NewData;
 import io.moldau.broker.admin.model.RecordModel.ProduceRecordRequest;
 import io.moldau.broker.admin.model.RecordModel.Produced;
@@ -13,6 +14,7 @@ import io.moldau.env.Clock;
 import io.moldau.metadata.TopicImage;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
@@ -62,16 +64,19 @@ public record RecordProducer(Clock clock, RecordCodecs codecs) {
             String topic,
             @Nullable NewData data,
             List<Header> headers) {
-        if (data == null
-                || data.encoding() == null
-                || data.text() == null
-                || data.base64() != null) {
+        if (data == null || data.text() == null || data.base64() != null) {
             return Imported.unchanged(bytes(data));
         }
+        var text = data.text();
         var encoding = data.encoding();
+        if (encoding == null || encoding.format() == DataFormat.AUTO) {
+            var encoder = codecs.topicEncoder(call, part, topic, headers);
+            return Imported.ofText(encoder, encoder.explaining(() -> encoder.encodeText(text)));
+        }
         var encoder = codecs.encoder(call, part, topic, encoding);
-        if (encoding.originalBase64() == null || !encoder.hasFormat()) {
-            return Imported.encoded(encoder.encodeText(data.text()));
+        if (encoding.originalBase64() == null) {
+            // Text that is sent as it is remains the payload that a header describes.
+            return new Imported(encoder.encodeText(text), encoding.format() != DataFormat.TEXT);
         }
         var original = Bytes.fromBase64(encoding.originalBase64());
         var edit =
@@ -135,7 +140,13 @@ public record RecordProducer(Clock clock, RecordCodecs codecs) {
                     "The record exceeds max.message.bytes of topic %s, even when it is compressed. Raise that setting."
                             .formatted(topic));
         }
-        ApiException.check(response.errorCode(), response.errorMessage());
+        var reason =
+                response.recordErrors().stream()
+                        .map(error -> error.batchIndexErrorMessage())
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(response.errorMessage());
+        ApiException.check(response.errorCode(), reason);
         return new Produced(topic, partition, response.baseOffset());
     }
 

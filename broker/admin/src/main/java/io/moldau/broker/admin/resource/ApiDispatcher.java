@@ -113,6 +113,9 @@ public final class ApiDispatcher implements HttpApi {
         handlers.on(ApiRoutes.EXPORT, browser::export);
         handlers.on(ApiRoutes.STRAY_RECORDS, browser::readStray);
         handlers.on(ApiRoutes.PRODUCE, producer::produce);
+        handlers.on(
+                ApiRoutes.TOPIC_SUBJECTS,
+                (call, request) -> RecordCodecs.subjectsOf(call, request.topic()));
         handlers.on(ApiRoutes.RESEND_PLAN, resender::plan);
         handlers.on(ApiRoutes.RESEND, resender::resend);
         handlers.on(ApiRoutes.DEAD_LETTERS, new DeadLetterLister(clock, reads)::list);

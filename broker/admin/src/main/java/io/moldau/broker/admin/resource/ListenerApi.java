@@ -83,6 +83,7 @@ public record ListenerApi(
                 && caller.isAnonymous()
                 && !caller.address().getAddress().isLoopbackAddress()
                 && !(hasOpenRegistry && isForRegistry(target))
+                && !isForTopicSubjects(target)
                 && !isForDataOfPage(caller, request, target)) {
             throw new ApiException(
                     403,
@@ -106,6 +107,12 @@ public record ListenerApi(
                                 match.route(),
                                 caller.address().getAddress(),
                                 request.getThisNodeOnly());
+    }
+
+    /// Such a client may produce to any topic, and `moldau produce` must know if that has a schema.
+    private static boolean isForTopicSubjects(URI target) {
+        return ApiDispatcher.find(target).values().stream()
+                .allMatch(match -> match.route().equals(ApiRoutes.TOPIC_SUBJECTS));
     }
 
     private static boolean isForRegistry(URI target) {

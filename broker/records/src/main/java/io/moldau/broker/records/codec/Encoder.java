@@ -1,6 +1,7 @@
 package io.moldau.broker.records.codec;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.schema.AvroBytes;
 import io.moldau.broker.records.schema.PayloadCodec;
@@ -9,10 +10,14 @@ import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.JsonValues;
 import io.moldau.broker.records.value.UntypedText;
 import io.moldau.broker.text.Json;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes the keys or the values of one topic. It never registers a schema. Not thread-safe.
@@ -32,6 +37,12 @@ public final class Encoder {
     private final Map<String, Target> targets = new HashMap<>();
 
     private AvroBytes avroBytes = AvroBytes.BASE64;
+
+    /// Null unless the topic's subject selects the format of text.
+    private @Nullable TopicFormat topicFormat;
+
+    /// The result of [#forText], once it is known.
+    private @Nullable Encoder textEncoder;
 
     private Encoder(
             CodecOptions options, @Nullable TopicSchemas schemas, @Nullable Selected selected) {
@@ -69,6 +80,75 @@ public final class Encoder {
                 options,
                 schemas,
                 latest == null ? null : new Selected(latest.id(), latest.schema()));
+    }
+
+    /// Returns an encoder without a format, whose [#forText] has that of the topic's subject.
+    ///
+    /// @param mayHaveSubject see [TopicFormat], also for `remedy`
+    public static Encoder ofTopic(
+            RecordPart part, TopicSchemas schemas, BooleanSupplier mayHaveSubject, String remedy) {
+        var encoder = new Encoder(CodecOptions.of(part, null), schemas, null);
+        encoder.topicFormat = new TopicFormat(schemas, mayHaveSubject, remedy);
+        return encoder;
+    }
+
+    /// Returns the encoder for what a user has written, as opposed to stored bytes.
+    ///
+    /// @throws CodecException if the topic may have a subject that cannot be read
+    public Encoder forText() {
+        if (textEncoder == null) {
+            var format =
+                    topicFormat == null || hasFormat() ? null : topicFormat.find().orElse(null);
+            if (format == null) {
+                textEncoder = this;
+            } else {
+                textEncoder = new Encoder(CodecOptions.of(options.part(), format), schemas, null);
+                textEncoder.avroBytes = avroBytes;
+                textEncoder.topicFormat = topicFormat;
+            }
+        }
+        return textEncoder;
+    }
+
+    /// Like [#forText()], but text is already the payload if a header names its schema.
+    public Encoder forText(List<Header> headers) {
+        return options.part().hasSchemaHeader(headers) ? this : forText();
+    }
+
+    /// Rejects stored bytes that name no schema, if the topic's subject would select their format.
+    /// An import does not depend on the registry, so they pass while that is unavailable.
+    public void requireSchemaId(byte @Nullable [] bytes, List<Header> headers) {
+        if (topicFormat != null
+                && bytes != null
+                && !options.part().hasSchemaHeader(headers)
+                && !WireFormat.hasPrefix(ByteBuffer.wrap(bytes))
+                && topicFormat.findIfAvailable().isPresent()) {
+            throw topicFormat.explain(
+                    "It was exported without a schema id. Set --%s-format to encode it."
+                            .formatted(options.part().label()));
+        }
+    }
+
+    /// Whether [#forText()] looks for the topic's subject.
+    public boolean dependsOnTopic() {
+        return topicFormat != null;
+    }
+
+    public boolean isFor(@Nullable Object topic) {
+        return schemas != null && schemas.topic().equals(topic);
+    }
+
+    /// Runs a conversion. If the topic has selected the format, a failure says so.
+    public <T> T explaining(Supplier<T> conversion) {
+        try {
+            return conversion.get();
+        } catch (SchemaLookupException unknown) {
+            throw unknown;
+        } catch (CodecException invalid) {
+            throw topicFormat != null && hasFormat()
+                    ? topicFormat.explain(invalid.getMessage())
+                    : invalid;
+        }
     }
 
     public void setAvroBytes(AvroBytes encoding) {

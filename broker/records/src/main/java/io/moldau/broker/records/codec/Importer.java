@@ -86,10 +86,20 @@ public final class Importer {
     /// Bytes are imported without a registry, so it is not awaited again.
     private boolean isRegistryDown;
 
+    private @Nullable Importer textImporter;
+
     public Importer(Encoder encoder) {
         this.encoder = encoder;
         selected = encoder.options().format();
         part = encoder.options().part().label();
+    }
+
+    /// Returns the importer of [Encoder#forText()].
+    public Importer forText() {
+        if (textImporter == null) {
+            textImporter = new Importer(encoder.forText());
+        }
+        return textImporter;
     }
 
     public Imported toBytes(Exported data, List<Header> headerList) {

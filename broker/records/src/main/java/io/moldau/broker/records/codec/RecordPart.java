@@ -1,6 +1,8 @@
 package io.moldau.broker.records.codec;
 
+import java.util.List;
 import java.util.Locale;
+import org.apache.kafka.common.header.Header;
 
 /// The parts of a record that have a format.
 public enum RecordPart {
@@ -15,5 +17,10 @@ public enum RecordPart {
     /// Returns the header in which Confluent's serializers can send the schema's GUID.
     public String schemaHeader() {
         return this == KEY ? "__key_schema_id" : "__value_schema_id";
+    }
+
+    public boolean hasSchemaHeader(List<Header> headers) {
+        return headers.stream()
+                .anyMatch(header -> header.key().equals(schemaHeader()) && header.value() != null);
     }
 }

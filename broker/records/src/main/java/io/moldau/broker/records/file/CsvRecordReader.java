@@ -52,9 +52,9 @@ public final class CsvRecordReader implements RecordReader {
         }
         var row = new TreeMap<String, String>(String.CASE_INSENSITIVE_ORDER);
         row.putAll(cells);
-        var key = in("key", () -> encode(row, "key", encoders.key()));
-        var value = in("value", () -> encode(row, "value", encoders.value()));
         var headers = in("headers", () -> headers(row.getOrDefault("headers", "")));
+        var key = in("key", () -> encode(row, "key", encoders.key(), headers));
+        var value = in("value", () -> encode(row, "value", encoders.value(), headers));
         return new InputRecord(
                 InputFields.partition(row.get("partition")),
                 InputFields.timestampMs(row.get("timestamp"), false),
@@ -80,7 +80,8 @@ public final class CsvRecordReader implements RecordReader {
     }
 
     /// Without an encoding, a cell is text, and an empty key is null.
-    private Imported encode(Map<String, String> row, String name, Encoder encoder) {
+    private Imported encode(
+            Map<String, String> row, String name, Encoder selected, List<Header> headers) {
         requireUnedited(row, name);
         var cell = row.getOrDefault(name, "");
         var encoding = row.getOrDefault(name + "Encoding", "").strip().toLowerCase(Locale.ROOT);
@@ -102,6 +103,16 @@ public final class CsvRecordReader implements RecordReader {
                                     "The encoding %s is not text, escaped, base64 or null."
                                             .formatted(quote(encoding)));
                 };
+        boolean isExported =
+                !row.getOrDefault("offset", "").isBlank()
+                        || !row.getOrDefault(name + "Format", "").isBlank();
+        if (isExported) {
+            selected.requireSchemaId(bytes, headers);
+        }
+        var encoder =
+                bytes == null || isExported || encoding.equals("base64")
+                        ? selected
+                        : selected.forText(headers);
         if (bytes == null || !encoder.hasFormat()) {
             return Imported.unchanged(bytes);
         }
@@ -112,8 +123,8 @@ public final class CsvRecordReader implements RecordReader {
                     "Bytes cannot be encoded again. Omit --%s-format to send them as they are."
                             .formatted(name));
         }
-        return Imported.ofText(
-                encoder, encoder.encodeCell(table.cell(Bytes.toText(ByteBuffer.wrap(bytes)))));
+        var text = table.cell(Bytes.toText(ByteBuffer.wrap(bytes)));
+        return Imported.ofText(encoder, encoder.explaining(() -> encoder.encodeCell(text)));
     }
 
     private static void requireUnedited(Map<String, String> row, String name) {

@@ -51,9 +51,15 @@ public final class CsvRowReader implements RecordReader {
         var fields = new LinkedHashMap<String, Object>();
         row.forEach((name, cell) -> fields.put(name, table.cell(cell)));
         var key = keyColumn == null ? "" : row.get(keyColumn);
+        var values = encoders.value().forText();
         return InputRecord.of(
-                key.isEmpty() ? null : in("key", () -> encoders.key().encodeCell(table.cell(key))),
-                encoders.value().encodeValue(fields));
+                key.isEmpty() ? null : in("key", () -> encodeKey(key)),
+                values.explaining(() -> values.encodeValue(fields)));
+    }
+
+    private byte[] encodeKey(String cell) {
+        var keys = encoders.key().forText();
+        return keys.explaining(() -> keys.encodeCell(table.cell(cell)));
     }
 
     @Override

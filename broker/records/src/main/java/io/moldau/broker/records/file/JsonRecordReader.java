@@ -113,7 +113,35 @@ public final class JsonRecordReader implements RecordReader {
                 InputFields.isUncommitted(fields.get("transaction")));
     }
 
+    /// An exported record has an offset or a checksum, and keeps its bytes unless the user has
+    /// selected a format. So do bytes in Base64. The topic's schema encodes all other data.
     private static Imported encode(
+            Map<?, ?> fields,
+            String name,
+            Encoder encoder,
+            Importer importer,
+            List<Header> headers) {
+        var text = fields.get(name);
+        boolean hasBytes = fields.containsKey(name) || fields.containsKey(name + "Base64");
+        boolean isExported =
+                (text == null || text instanceof String)
+                        && Stream.of("offset", name + "Format", name + "Checksum")
+                                .anyMatch(fields::containsKey);
+        if (hasBytes ? text != null && !isExported : fields.containsKey(name + "Decoded")) {
+            var selected = encoder.forText(hasBytes ? headers : List.of());
+            if (selected.hasFormat() && !encoder.hasFormat()) {
+                return selected.explaining(
+                        () -> toBytes(fields, name, selected, importer.forText(), headers));
+            }
+        }
+        var imported = toBytes(fields, name, encoder, importer, headers);
+        if (isExported && !encoder.isFor(fields.get("topic"))) {
+            encoder.requireSchemaId(imported.bytes(), headers);
+        }
+        return imported;
+    }
+
+    private static Imported toBytes(
             Map<?, ?> fields,
             String name,
             Encoder encoder,

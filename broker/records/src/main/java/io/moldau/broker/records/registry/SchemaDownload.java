@@ -55,6 +55,23 @@ final class SchemaDownload {
                                 integer(field(body, "id"), "schema id")));
     }
 
+    /// Returns the versions of a subject that are not deleted, in ascending order.
+    List<Integer> versionNumbers(String subject) {
+        return list("subjects/%s/versions".formatted(segment(subject))).stream()
+                .map(number -> integer(number, "version"))
+                .toList();
+    }
+
+    /// Returns the id and the GUID of a version's schema, or nothing if there is no such version.
+    List<Object> idsOf(String subject, int version) {
+        var body = transport.get(versionPath(subject, version), deadlineNanos).orElse(null);
+        return body == null
+                ? List.of()
+                : List.of(
+                        integer(field(body, "id"), "schema id"),
+                        UUID.fromString(text(field(body, "guid"), "GUID")));
+    }
+
     /// Returns the subjects that have a schema, including deleted ones.
     List<String> subjects(Object id, String subject) {
         if (!(id instanceof UUID)) {

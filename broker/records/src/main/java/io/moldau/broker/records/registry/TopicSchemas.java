@@ -2,6 +2,7 @@ package io.moldau.broker.records.registry;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.registry.SchemaDownload.Version;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.CodecException;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -67,6 +69,10 @@ public final class TopicSchemas {
     /// See [RegistryTransport#exists].
     public boolean hasRegistry() {
         return registry.exists();
+    }
+
+    public String topic() {
+        return topic;
     }
 
     /// Returns `TOPIC-key` or `TOPIC-value`.
@@ -180,6 +186,11 @@ public final class TopicSchemas {
     public Registered latest(String selected) {
         return registered(
                 registry.latest(selected).orElseThrow(() -> noSubject(selected)).id(), selected);
+    }
+
+    /// Returns the format of the latest version of [#subject], or empty if there is none.
+    public Optional<DataFormat> findFormat() {
+        return registry.latest(subject).map(version -> permitted(version.id(), subject).format());
     }
 
     /// Returns the latest version of `TOPIC-key` or `TOPIC-value`, for data that names no type.

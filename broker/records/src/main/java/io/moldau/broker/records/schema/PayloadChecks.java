@@ -64,6 +64,11 @@ public final class PayloadChecks {
         }
     }
 
+    /// Returns the check of a schema that is not available.
+    public static PayloadCheck rejecting(CodecException cause) {
+        return new Unusable(cause);
+    }
+
     /// Of two references with one name, the first counts, as in the clients.
     private static void addReferences(
             StoredSchema schema,

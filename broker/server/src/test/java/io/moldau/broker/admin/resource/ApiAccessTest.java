@@ -194,6 +194,7 @@ class ApiAccessTest {
                             ApiRoutes.REGISTRY_READ,
                             new RegistryRead("/subjects/secret-topic-value/versions")),
                     new Sample<>(ApiRoutes.SUBJECTS, FIRST_PAGE),
+                    new Sample<>(ApiRoutes.TOPIC_SUBJECTS, new TopicRequest(TOPIC)),
                     new Sample<>(
                             ApiRoutes.SUBJECT,
                             new SubjectRequest("secret-topic-value", null, null)),

@@ -9,7 +9,7 @@ import { checkbox, optionalNumber, parsePairs, selectField, textField } from "..
 import { ActionDialog, toast } from "../ui/overlays.js";
 
 /** @type {import("../ui/fields.js").Choices} */
-const ENCODINGS = Object.entries(FORMATS).filter(([format]) => format !== "auto");
+const ENCODINGS = Object.entries({ ...FORMATS, auto: "Topic's schema, or text" });
 
 /** @param {Api.Produced} produced */
 function confirmProduced({ topic, partition, offset }) {
@@ -30,7 +30,7 @@ function editable(data, lost) {
   }
   return text === null || text === "" || lost.test(text)
     ? { content: bytes, encoding: "base64", schema: "", message: "", bytes }
-    : { content: text, encoding: "text", schema: "", message: "", bytes };
+    : { content: text, encoding: schemaId === null ? "auto" : "text", schema: "", message: "", bytes };
 }
 
 /** @param {string} text */
@@ -50,10 +50,10 @@ function newData(encoding, content, schema, messageType, original) {
   if (encoding === "null") {
     return null;
   }
-  if (encoding === "text" || encoding === "base64") {
-    return encoding === "text" ? { text: content } : { base64: content.replaceAll(/\s/g, "") };
+  if (encoding === "auto" || encoding === "base64") {
+    return encoding === "auto" ? { text: content } : { base64: content.replaceAll(/\s/g, "") };
   }
-  const bytes = original?.encoding === encoding ? original.bytes : null;
+  const bytes = original?.encoding === encoding && encoding !== "text" ? original.bytes : null;
   if (
     bytes !== null &&
     original?.content === content &&
@@ -92,11 +92,11 @@ export function ProduceDialog({ topic, record, onProduced }) {
   const [fields, bind] = useFields({
     partition: "",
     key: key?.content ?? "",
-    keyEncoding: key?.encoding ?? "text",
+    keyEncoding: key?.encoding ?? "auto",
     keySchema: key?.schema ?? "",
     keyMessage: key?.message ?? "",
     value: value?.content ?? "",
-    valueEncoding: value?.encoding ?? (record ? "null" : "text"),
+    valueEncoding: value?.encoding ?? (record ? "null" : "auto"),
     valueSchema: value?.schema ?? "",
     valueMessage: value?.message ?? "",
     headers: (record?.headers ?? [])
