@@ -15,7 +15,7 @@ SETTINGS = {"bootstrap.servers": BOOTSTRAP, "enable.idempotence": True, "linger.
 def send(producer, numbers, bad=None):
     for number in numbers:
         def report(error, _, number=number):
-            print(number, "stored" if error is None else f"{error.name()} {error.str()}")
+            print(number, "stored" if error is None else error.name())
         payload = bytes([number] if number == bad else [number, 0])
         producer.produce(TOPIC, struct.pack(">bi", 0, int(SCHEMA_ID)) + payload, partition=0, on_delivery=report)
 

@@ -1,6 +1,7 @@
 package io.moldau.chaos.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.moldau.chaos.clients.DriverScripts;
@@ -14,8 +15,10 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -24,20 +27,24 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Validation on three nodes. Node 3 leads the topics, and only node 2 serves the registry.
+/// Validation on three nodes. Node 3 leads the topics, and schemas are registered on node 2.
 @Tag(Tier.FULL)
 class SchemaValidationIT {
-    private static final String REGISTRY = "127.0.0.1:" + AcceptanceSupport.freePort();
+    private static final Pattern URL = Pattern.compile("schema registry available url=(\\S+)");
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private static ClusterProcess cluster;
+    private static String registry;
 
     @BeforeAll
     static void start() {
-        cluster = AcceptanceSupport.startCluster("schema-validation", 3);
-        cluster.node(2).stop();
-        cluster.node(2).addArguments("--override", "schema.registry.listen=" + REGISTRY);
-        cluster.node(2).start();
+        cluster =
+                AcceptanceSupport.startCluster(
+                        "schema-validation", 3, "schema.registry.listen=127.0.0.1:0");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> URL.matcher(cluster.node(2).logText()).find());
+        registry =
+                URL.matcher(cluster.node(2).logText()).results().findFirst().orElseThrow().group(1);
     }
 
     @AfterAll
@@ -54,9 +61,14 @@ class SchemaValidationIT {
 
         assertThat(outcomes).hasSize(24);
         assertThat(outcomes)
-                .filteredOn(line -> line.contains("Field 'price'"))
-                .map(line -> line.split(" The ", 2)[0])
-                .containsExactly("1 INVALID_RECORD", "16 INVALID_RECORD");
+                .filteredOn(line -> !line.endsWith("stored"))
+                .containsExactlyInAnyOrder(
+                        "0 _INVALID_DIFFERENT_RECORD",
+                        "1 INVALID_RECORD",
+                        "2 _INVALID_DIFFERENT_RECORD",
+                        "15 _INVALID_DIFFERENT_RECORD",
+                        "16 INVALID_RECORD",
+                        "17 _INVALID_DIFFERENT_RECORD");
         assertThat(stored("idempotent"))
                 .isEqualTo(IntStream.range(3, 24).filter(i -> i < 15 || i > 17).boxed().toList());
     }
@@ -66,9 +78,14 @@ class SchemaValidationIT {
         var outcomes = librdkafka("transactional");
 
         assertThat(outcomes)
-                .filteredOn(line -> line.contains("Field 'price'"))
-                .map(line -> line.split(" The ", 2)[0])
-                .containsExactly("1 INVALID_RECORD", "8 INVALID_RECORD");
+                .filteredOn(line -> !line.endsWith("stored"))
+                .containsExactlyInAnyOrder(
+                        "0 _INVALID_DIFFERENT_RECORD",
+                        "1 INVALID_RECORD",
+                        "2 _INVALID_DIFFERENT_RECORD",
+                        "6 _INVALID_DIFFERENT_RECORD",
+                        "7 _INVALID_DIFFERENT_RECORD",
+                        "8 INVALID_RECORD");
         assertThat(stored("transactional")).containsExactly(3, 4, 5, 9, 10, 11);
     }
 
@@ -119,8 +136,7 @@ class SchemaValidationIT {
         var request =
                 HttpRequest.newBuilder(
                                 URI.create(
-                                        "http://%s/subjects/%s-value/versions"
-                                                .formatted(REGISTRY, topic)))
+                                        "%s/subjects/%s-value/versions".formatted(registry, topic)))
                         .header("Content-Type", "application/json")
                         .POST(
                                 HttpRequest.BodyPublishers.ofString(

@@ -85,9 +85,21 @@ public record SchemasImage(
     }
 
     /// Returns true if a version of the subject that is not deleted has this ID.
-    public boolean isLiveIn(String subject, int id) {
-        return subject(subject).versions().stream()
-                .anyMatch(version -> version.schemaId() == id && !version.deleted());
+    public boolean isLiveIn(String name, SchemaId id) {
+        var subject = subject(name);
+        var used = uses.get(id);
+        // A subject can have thousands of versions, and a schema thousands of subjects.
+        if (used.size() <= subject.versions().size()) {
+            for (var use : used) {
+                if (use.subject().equals(name) && !Objects.requireNonNull(version(use)).deleted()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+        return Contexts.of(name).equals(id.context())
+                && subject.versions().stream()
+                        .anyMatch(version -> version.schemaId() == id.id() && !version.deleted());
     }
 
     /// Returns the subject that `subject` is an alias of, or else `subject`. An alias of that one

@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import static io.moldau.broker.admin.resource.ApiTestClient.FIRST_PAGE;
 import static io.moldau.broker.app.RegistryTestClient.record;
+import static io.moldau.broker.validation.rule.ValidationRule.CONTEXT;
 import static io.moldau.broker.validation.rule.ValidationRule.KEY_VALIDATION;
 import static io.moldau.broker.validation.rule.ValidationRule.MODE;
 import static io.moldau.broker.validation.rule.ValidationRule.PAYLOAD;
@@ -254,6 +255,27 @@ class SchemaValidationTest {
 
         registry.add("by-both-Order", PAIR, "");
         assertThat(errorOf("by-both", record)).isNull();
+    }
+
+    @Test
+    void anIdNamesASchemaOfTheTopicsContextOnly() throws IOException {
+        createTopic("scoped", Map.of(CONTEXT, ".shop"));
+        int id = registry.add(":.shop:scoped-value", record("count"), "");
+
+        assertThat(errorOf("scoped", new SimpleRecord(value(id, 2)))).isNull();
+        assertThat(errorOf("scoped", new SimpleRecord(value(id, 2, 2)))).contains("does not match");
+        assertThat(errorOf("scoped", new SimpleRecord(value(id + 1, 2))))
+                .contains("':.shop:scoped-value'");
+    }
+
+    @Test
+    void theSubjectOfATopicCanBeAnAlias() throws IOException {
+        createTopic("aliased", Map.of());
+        int id = registry.add("shared", record("amount"), "");
+
+        registry.send("PUT /config/aliased-value", "{'alias':'shared'}");
+
+        assertThat(errorOf("aliased", new SimpleRecord(value(id, 2)))).isNull();
     }
 
     @Test

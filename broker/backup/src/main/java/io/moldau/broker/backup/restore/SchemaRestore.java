@@ -1,6 +1,7 @@
 package io.moldau.broker.backup.restore;
 
 import io.moldau.broker.backup.format.BackupException;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand;
@@ -33,8 +34,9 @@ import org.jspecify.annotations.NullMarked;
 /// The schemas that a restore takes from its backup. They keep their IDs, which the records name.
 ///
 /// A whole cluster gets all subjects. A single topic gets those that are named after it, under its
-/// new name, or if there are none, those that are named after record types. The versions that they
-/// refer to follow, and so do the subjects that they are aliases of. Each stays in its context.
+/// new name. If there are none, or if it validates by record name, it gets those that are named
+/// after record types. The versions that they refer to follow, and so do the subjects that they are
+/// aliases of. Each stays in its context.
 @NullMarked
 final class SchemaRestore {
     private static final int PART_BYTES = 512 << 10;
@@ -77,7 +79,8 @@ final class SchemaRestore {
                                 .anyMatch(name -> belongsTo(name, topic, backup));
         for (var subject : new TreeMap<>(backup.schemas().subjects()).values()) {
             var name = Contexts.nameIn(subject.name());
-            if (topic == null || (!hasOwn && name.matches(RECORD_NAME))) {
+            if (topic == null
+                    || ((!hasOwn || validatesRecordNames(restore)) && name.matches(RECORD_NAME))) {
                 plan.addWithAlias(subject, subject.name());
             } else if (belongsTo(subject.name(), topic, backup)) {
                 plan.addWithAlias(
@@ -115,6 +118,12 @@ final class SchemaRestore {
                     "The schemas of the backup need a higher feature level. Run 'moldau cluster upgrade finalize', or add --skip-schemas to restore only the records.");
         }
         return changes.stream().<MetadataCommand>map(MetadataCommand.ChangeRegistry::new).toList();
+    }
+
+    private static boolean validatesRecordNames(Restore restore) {
+        return restore.getTopics(0)
+                .getConfigsMap()
+                .containsValue(ValidationRule.RECORD_NAME_STRATEGY);
     }
 
     private static String sourceTopic(ClusterImage backup, Restore restore) {

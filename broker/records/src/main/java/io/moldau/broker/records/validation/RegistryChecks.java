@@ -9,7 +9,6 @@ import io.moldau.metadata.schema.SchemaId;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -59,27 +58,10 @@ public final class RegistryChecks {
 
         @Override
         public boolean isIn(String name) {
-            var subject = registry.subject(registry.resolveAlias(name));
-            if (!Contexts.of(subject.name()).equals(schema.context())) {
-                return false; // Its ids name other schemas.
-            }
+            var subject = registry.resolveAlias(name);
             for (var id : ids) {
-                // A subject can have thousands of versions, and a schema thousands of subjects.
-                var uses = registry.uses().get(id);
-                if (uses.size() < subject.versions().size()) {
-                    for (var use : uses) {
-                        if (use.subject().equals(subject.name())
-                                && !Objects.requireNonNull(subject.version(use.version()))
-                                        .deleted()) {
-                            return true;
-                        }
-                    }
-                } else {
-                    for (var version : subject.versions()) {
-                        if (version.schemaId() == id.id() && !version.deleted()) {
-                            return true;
-                        }
-                    }
+                if (registry.isLiveIn(subject, id)) {
+                    return true;
                 }
             }
             return false;
