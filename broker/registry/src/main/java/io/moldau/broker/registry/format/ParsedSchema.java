@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /// A schema, with those that it refers to. Parsing accepts whatever another registry may hold;
@@ -85,6 +86,10 @@ public interface ParsedSchema {
 
     /// Applies the further rules of the setting `validateFields`.
     default void validateFields() {}
+
+    /// Rejects an invalid namespace, unless the subject's latest version has it too: changing it
+    /// would rename the types.
+    default void validateNamespaces(Supplier<Optional<ParsedSchema>> latest, Deadline deadline) {}
 
     /// Returns the names of the fields that are not nested in another field.
     default Set<String> topLevelFields() {

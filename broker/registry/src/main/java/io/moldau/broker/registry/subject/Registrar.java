@@ -285,8 +285,17 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
             Deadline deadline) {
         var settings = registry.effectiveSettings(subject);
         var parsed = candidate.valid();
-        parsed.validate(
-                !settings.hasValidateNewSchemas() || settings.getValidateNewSchemas(), deadline);
+        boolean isStrict = !settings.hasValidateNewSchemas() || settings.getValidateNewSchemas();
+        parsed.validate(isStrict, deadline);
+        if (isStrict) {
+            parsed.validateNamespaces(
+                    () ->
+                            Optional.ofNullable(registry.subject(subject).latest())
+                                    .flatMap(latest ->
+                                            References.tryParse(
+                                                    registry.schemaOf(latest), registry, deadline)),
+                    deadline);
+        }
         return CompatibilityCheck.problemsOfNew(
                 parsed, contract, settings, versions, registry, deadline);
     }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.registry.subject.SchemaFormats;
 import io.moldau.proto.registry.SchemaType;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,6 +90,16 @@ class SpellingTest {
                 .singleElement()
                 .asString()
                 .contains("not a value of its type");
+    }
+
+    @Test
+    void anInvalidNamespaceIsAcceptedOnlyIfTheLatestVersionHasIt() {
+        var schema = parse(SchemaType.AVRO, "{'type':'fixed','name':'my-shop.F','size':1}");
+
+        assertThatCode(() -> schema.validateNamespaces(() -> Optional.of(schema), deadline()))
+                .doesNotThrowAnyException();
+        assertThatThrownBy(() -> schema.validateNamespaces(Optional::empty, deadline()))
+                .hasMessageContaining("'my-shop' is not a valid namespace");
     }
 
     @Test

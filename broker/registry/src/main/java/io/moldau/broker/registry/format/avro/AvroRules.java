@@ -7,9 +7,15 @@ import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.format.ParsedSchema;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.util.internal.Accessor;
 import org.jspecify.annotations.NullMarked;
@@ -24,34 +30,48 @@ final class AvroRules {
 
     /// @param isStrict whether defaults count too
     static void validate(Schema schema, boolean isStrict, Deadline deadline) {
-        var visited = new HashSet<String>();
-        var pending = new ArrayDeque<>(List.of(schema));
-        while (!pending.isEmpty()) {
+        for (var type : namedTypes(schema, deadline)) {
+            checkName(type.getName());
+            if (type.getType() == Schema.Type.ENUM) {
+                type.getEnumSymbols().forEach(AvroRules::checkName);
+            } else if (type.getType() == Schema.Type.RECORD) {
+                for (var field : type.getFields()) {
+                    checkName(field.name());
+                    if (isStrict) {
+                        checkDefault(field, deadline);
+                    }
+                }
+            }
+            deadline.step(100);
+        }
+    }
+
+    static Set<String> invalidNamespaces(Schema schema, Deadline deadline) {
+        return namedTypes(schema, deadline).stream()
+                .map(Schema::getNamespace)
+                .filter(Objects::nonNull)
+                .distinct()
+                .filter(space -> !Stream.of(space.split("\\.")).allMatch(NAME.asMatchPredicate()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Collection<Schema> namedTypes(Schema schema, Deadline deadline) {
+        var byName = new LinkedHashMap<String, Schema>();
+        for (var pending = new ArrayDeque<>(List.of(schema)); !pending.isEmpty(); ) {
             deadline.step();
             var next = pending.remove();
-            if (AvroCheck.isNamed(next)) {
-                if (!visited.add(next.getFullName())) {
-                    continue;
-                }
-                checkName(next.getName());
+            if (AvroCheck.isNamed(next) && byName.putIfAbsent(next.getFullName(), next) != null) {
+                continue;
             }
             switch (next.getType()) {
-                case RECORD ->
-                        next.getFields()
-                                .forEach(field -> {
-                                    checkName(field.name());
-                                    if (isStrict) {
-                                        checkDefault(field, deadline);
-                                    }
-                                    pending.add(field.schema());
-                                });
-                case ENUM -> next.getEnumSymbols().forEach(AvroRules::checkName);
+                case RECORD -> next.getFields().forEach(field -> pending.add(field.schema()));
                 case UNION -> pending.addAll(next.getTypes());
                 case ARRAY -> pending.add(next.getElementType());
                 case MAP -> pending.add(next.getValueType());
                 default -> {}
             }
         }
+        return byName.values();
     }
 
     private static void checkName(@Nullable String name) {

@@ -2,6 +2,7 @@ package io.moldau.broker.registry.format.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.moldau.broker.records.schema.AvroParser;
+import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.Incompatibility;
 import io.moldau.broker.registry.format.InvalidSchemaException;
@@ -177,6 +178,19 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
     @Override
     public void validate(boolean isStrict, Deadline deadline) {
         AvroRules.validate(schema, isStrict, deadline);
+    }
+
+    @Override
+    public void validateNamespaces(Supplier<Optional<ParsedSchema>> latest, Deadline deadline) {
+        var invalid = AvroRules.invalidNamespaces(schema, deadline);
+        if (!invalid.isEmpty() && latest.get().orElse(null) instanceof ParsedAvroSchema avro) {
+            invalid.removeAll(AvroRules.invalidNamespaces(avro.schema, deadline));
+        }
+        if (!invalid.isEmpty()) {
+            throw new InvalidSchemaException(
+                    "%s is not a valid namespace in Avro. Join valid names with dots, or set validateNewSchemas to false."
+                            .formatted(CodecException.quote(invalid.iterator().next())));
+        }
     }
 
     @Override

@@ -95,8 +95,19 @@ public final class ParsedJsonSchema implements ParsedSchema {
             ParsedSchema writer, boolean isLenient, Deadline deadline) {
         return writer instanceof ParsedJsonSchema json
                 ? deadline.scoped(() ->
-                        new JsonCheck(references.get(), json.references.get(), isLenient, deadline)
+                        new JsonCheck(comparable(), json.comparable(), isLenient, deadline)
                                 .run(root, json.root))
                 : ParsedSchema.super.problemsReading(writer, deadline);
+    }
+
+    /// A new schema has been validated, so only an imported version can be malformed here.
+    private JsonReferences comparable() {
+        try {
+            return references.get();
+        } catch (InvalidSchemaException malformed) {
+            throw new InvalidSchemaException(
+                    "An imported version is malformed, so the two cannot be compared; register with force=true. "
+                            + malformed.getMessage());
+        }
     }
 }
