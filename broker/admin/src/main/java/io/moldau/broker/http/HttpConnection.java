@@ -274,7 +274,28 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         channel.localAddress(),
                         tls == null ? null : tls.engine().getSession());
         enter(State.HANDLING, limits.handler());
+        if (!HttpUtil.isTransferEncodingChunked(head)) {
+            receiveBuffered(current);
+        }
         handlers.execute(() -> handle(current, exchange));
+    }
+
+    /// Takes the start of a body that has arrived with its head, so that the handler need not wait
+    /// for the event loop. A body of a fixed length cannot be malformed.
+    private void receiveBuffered(Request current) {
+        while (!current.isComplete
+                && current.received.size() < FIRST_BODY_BYTES
+                && (!decoded.isEmpty() || input.hasBytes())) {
+            if (decoded.isEmpty()) {
+                decode(input.take());
+            } else {
+                var content = (HttpContent) decoded.remove();
+                current.received.writeBytes(ByteBufUtil.getBytes(content.content()));
+                current.isComplete = content instanceof LastHttpContent;
+                content.release();
+            }
+        }
+        current.pieceBytes = current.received.size();
     }
 
     @SuppressWarnings("CatchingUnchecked") // Reported to the client.

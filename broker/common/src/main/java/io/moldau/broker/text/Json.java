@@ -64,12 +64,22 @@ public final class Json {
 
         @Override
         public void write(char[] chars, int offset, int length) throws IOException {
-            if (length == 0) {
+            if (length == 0 || (held.isEmpty() && isPrintableAscii(chars, offset, length))) {
+                out.write(chars, offset, length);
                 return;
             }
             int end = Character.isHighSurrogate(chars[offset + length - 1]) ? length - 1 : length;
             out.write(escapeUnprintable(held.concat(new String(chars, offset, end))));
             held = new String(chars, offset + end, length - end);
+        }
+
+        /// The generator has escaped the characters below the space.
+        private static boolean isPrintableAscii(char[] chars, int offset, int length) {
+            int bits = 0;
+            for (int i = offset; i < offset + length; i++) {
+                bits |= chars[i] + 1;
+            }
+            return bits < 0x80;
         }
 
         @Override

@@ -145,7 +145,7 @@ final class AdminEndpoint implements AutoCloseable, Supplier<HttpMemory> {
         try {
             var response = respond.apply(memory);
             // The listener counts the response from here on, but cannot refuse it.
-            return response.getBody().size() > SMALL_RESPONSE_BYTES_MAX
+            return response.getSerializedSize() > SMALL_RESPONSE_BYTES_MAX
                             && responses.usedBytes() > responses.limitBytes()
                     ? PageRequestHandler.unavailable(
                                     "The node's memory for responses is in use. Try again; a change may have taken effect.")

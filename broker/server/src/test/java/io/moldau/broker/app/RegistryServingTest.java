@@ -79,6 +79,25 @@ class RegistryServingTest {
         assertThat(client.http().send("HEAD", target, "").body()).isEmpty();
     }
 
+    @Test
+    void aRepeatedRequestFollowsTheChangesOfItsSubjectAndItsSettings() {
+        var stored = body("{'type':'string','title':'a'}", ",'schemaType':'JSON'");
+        var reordered = body("{'title':'a','type':'string'}", ",'schemaType':'JSON'");
+        var lookup = "POST /subjects/:.again:s";
+        client.send(lookup + "/versions", stored);
+        client.send("PUT /config/:.again:", "{'normalize':true}");
+        assertThat(client.send(lookup, reordered)).contains("'version':1");
+        client.send(lookup + "/versions", stored);
+
+        client.send("PUT /config/:.again:", "{'normalize':false}");
+        assertThat(client.send(lookup, reordered)).startsWith("40403");
+
+        assertThat(client.send(lookup, stored)).contains("'version':1");
+        client.send("DELETE /subjects/:.again:s");
+        client.send(lookup + "/versions", stored);
+        assertThat(client.send(lookup, stored)).contains("'version':2");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "moldau.shop.svc:8081, true",
@@ -95,11 +114,11 @@ class RegistryServingTest {
 
     @Test
     void theMetricsCountRequestsAndNameNoSubject() throws IOException {
-        client.add("secret-value", "{}", ",'schemaType':'JSON'");
+        client.add("secret-value", "message A {}", ",'schemaType':'PROTOBUF'");
         client.send("GET /subjects/secret-value/versions/7");
 
         assertThat(nodes.metrics())
-                .anyMatch(line -> line.matches("moldau_registry_schemas\\{type=\"JSON\"} 1(.0)?"))
+                .anyMatch(line -> line.matches("moldau_registry_schemas\\{type=\"PROTOBUF\"} 1(.0)?"))
                 .anyMatch(line ->
                         line.startsWith(
                                 "moldau_registry_errors_total{code=\"40402\",request=\"GET /subjects/{subject}/versions/{version}\"} 1"))
@@ -122,7 +141,7 @@ class RegistryServingTest {
                                     survivor.send("GET /subjects/kept/versions/latest"),
                                     survivor.send("GET /subjects/kept/versions/1")))
                     .allMatch(response -> response.contains("'id':" + id));
-            assertThat(survivor.send("GET /schemas/ids/" + id)).contains("Order");
+            assertThat(survivor.send("GET /schemas/ids/%s?fetchMaxId=false&subject=other".formatted(id))).contains("Order");
             assertThat(survivor.send("GET /associations/resources/-/kept")).isEqualTo("[]");
             assertThat(
                             List.of(

@@ -97,7 +97,7 @@ public final class RegistryApi implements LocalRegistry {
                         // Serializers look up and register with POST. An old maximum is wrong.
                         storeOf(
                                 access,
-                                (isRead || method.equals("POST")) && !query.has("fetchMaxId")),
+                                (isRead || method.equals("POST")) && !Boolean.parseBoolean(query.getOrDefault("fetchMaxId", ""))),
                         access,
                         match.parameters(),
                         query,

@@ -41,16 +41,21 @@ record Candidate(
         if (request.text().isBlank()) {
             return ofLatest(registry.subject(subject).latest(), registry, deadline);
         }
-        var references =
-                request.references().stream()
-                        .map(each -> resolve(each, context, registry, access))
-                        .toList();
+        var references = references(request, subject, registry, access);
         return of(
                 request,
                 context,
                 references,
                 registry,
                 text -> References.parse(request.type(), text, references, registry, deadline));
+    }
+
+    /// Returns the references with their targets, which exist and which the user may read.
+    static List<Reference> references(
+            SchemaRequest request, String subject, SchemasImage registry, Access access) {
+        return request.references().stream()
+                .map(each -> resolve(each, Contexts.of(subject), registry, access))
+                .toList();
     }
 
     /// @param parser knows the texts of the references

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.NullMarked;
@@ -42,12 +43,9 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
     public Found lookUp(boolean withDeleted) {
         var target = resolved(AclOperation.DESCRIBE);
         var registry = store.current();
-        var places = SchemaReader.inContexts(registry, target.subject).toList();
         var found =
-                places.isEmpty()
-                        ? Optional.<Found>empty()
-                        : store.parsing(
-                                deadline -> target.lookUp(places, withDeleted, registry, deadline));
+                target.lookUpInSubject(withDeleted, registry)
+                        .or(() -> target.lookUpInOtherContexts(withDeleted, registry));
         return found.orElseThrow(() -> {
             var _ = SchemaReader.existing(registry, target.subject, withDeleted);
             return RegistryError.SCHEMA_NOT_FOUND.with(
@@ -55,6 +53,33 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                             ? "Schema not found. If a version differs only in the order of messages, or declares a map before a nested message, let the serializer register its own schema once."
                             : "Schema not found");
         });
+    }
+
+    private Optional<Found> lookUpInSubject(boolean withDeleted, SchemasImage registry) {
+        var versions = registry.subject(subject).versions(withDeleted);
+        if (versions.isEmpty()) {
+            return Optional.empty();
+        }
+        var kind = withDeleted ? MatchCache.Kind.LOOKUP_WITH_DELETED : MatchCache.Kind.LOOKUP;
+        return match(kind, registry, deadline -> lookUp(versions, registry, deadline))
+                .map(version -> new Found(registry, subject, version));
+    }
+
+    private Optional<Version> match(
+            MatchCache.Kind kind,
+            SchemasImage registry,
+            Function<Deadline, Optional<Version>> search) {
+        return store.matches().get(kind, this, registry, () -> store.parsing(search));
+    }
+
+    private Optional<Found> lookUpInOtherContexts(boolean withDeleted, SchemasImage registry) {
+        var places =
+                SchemaReader.inContexts(registry, subject)
+                        .filter(place -> !place.name().equals(subject))
+                        .toList();
+        return places.isEmpty()
+                ? Optional.empty()
+                : store.parsing(deadline -> lookUp(places, withDeleted, registry, deadline));
     }
 
     private Optional<Found> lookUp(
@@ -73,10 +98,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                 if (found.isPresent()) {
                     return Optional.of(new Found(registry, place.name(), found.get()));
                 }
-            } catch (InvalidSchemaException | RegistryException invalid) {
-                if (place.name().equals(subject)) {
-                    throw invalid;
-                }
+            } catch (InvalidSchemaException | RegistryException _) {
                 // The references are not in that context.
             }
         }
@@ -144,7 +166,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         if (request.id() != null || request.number() != null || live.isEmpty()) {
             return Optional.empty();
         }
-        return store.parsing(deadline ->
+        return match(MatchCache.Kind.REGISTRATION, registry, deadline ->
                         existing(
                                 Candidate.of(request, subject, registry, access, deadline),
                                 live,

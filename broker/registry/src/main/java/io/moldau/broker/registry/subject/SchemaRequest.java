@@ -27,6 +27,10 @@ public record SchemaRequest(
         @Nullable Integer id,
         @Nullable Integer version,
         @Nullable UUID guid) {
+    SchemaRequest withText(String other) {
+ return new SchemaRequest(type, other, references, contract, normalizes, id, version, guid);
+}
+
     /// Returns the number that the version must have.
     @Nullable Integer number() {
         return version == null || version == SchemaReader.LATEST ? null : version;

@@ -50,7 +50,7 @@ public final class SchemaStore {
 
     /// What the requests of a node share.
     private record Shared(
-            ReadBarrier barrier, ParsingQueue lookups, ParsingQueue checks, SubjectLocks locks) {}
+            ReadBarrier barrier, ParsingQueue lookups, ParsingQueue checks, SubjectLocks locks, MatchCache matches) {}
 
     private enum Barrier {
         NOT_TRIED,
@@ -68,7 +68,7 @@ public final class SchemaStore {
                         new ReadBarrier(store, clock),
                         new ParsingQueue("schema-lookup", memory, clock),
                         new ParsingQueue("schema-check", memory, clock),
-                        new SubjectLocks()),
+                        new SubjectLocks(), new MatchCache(memory.limitBytes() / 4)),
                 "",
                 false);
     }
@@ -136,6 +136,10 @@ public final class SchemaStore {
             throw noMajority();
         }
         return shared.checks().run(client, work);
+    }
+
+    MatchCache matches() {
+        return shared.matches();
     }
 
     /// Returns the number of requests on this node that wait to parse or check.

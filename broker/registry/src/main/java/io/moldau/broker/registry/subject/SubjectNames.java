@@ -26,7 +26,7 @@ public final class SubjectNames {
 
     /// Like [#parse], and also accepts a context alone.
     public static String parseScope(String text) {
-        var name = text.replaceFirst("^(:[.*]:)++", "");
+        var name = !text.startsWith(":") ? text : text.replaceFirst("^(:[.*]:)++", "");
         if (name.startsWith(":.") && Contexts.of(name).isEmpty()) {
             name = Contexts.prefix(name);
         }
@@ -71,7 +71,11 @@ public final class SubjectNames {
 
     /// An unpaired surrogate has no encoding in UTF-8, so other nodes would store another text.
     public static boolean isUnicode(String text) {
-        return text.codePoints()
-                .noneMatch(point -> Character.getType(point) == Character.SURROGATE);
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i++))) {
+                return false;
+            }
+        }
+        return true;
     }
 }
