@@ -54,6 +54,9 @@ public final class RequestHead {
     }
 
     private static Stream<String> tokens(HttpExchange exchange, String header) {
+        if (!exchange.headers().contains(header)) {
+            return Stream.empty();
+        }
         return exchange.headers().getAll(header).stream()
                 .flatMap(line -> Stream.of(line.split(",")))
                 .map(String::strip)

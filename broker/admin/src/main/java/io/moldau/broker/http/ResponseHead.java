@@ -14,6 +14,10 @@ import org.jspecify.annotations.NullMarked;
 /// Builds the status line and the headers of a response.
 @NullMarked
 final class ResponseHead {
+    private record DateHeader(long epochSecond, String text) {}
+
+    private static volatile DateHeader date = new DateHeader(0, "");
+
     private ResponseHead() {}
 
     /// @throws IllegalArgumentException if a header has an illegal character
@@ -21,13 +25,23 @@ final class ResponseHead {
         var status = HttpResponseStatus.valueOf(reply.status());
         var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
         var headers = head.headers();
-        headers.set("Date", DateFormatter.format(Date.from(Instant.now())));
+        headers.set("Date", now());
         additional.forEach(header -> headers.add(spelling(header.getKey()), header.getValue()));
         reply.headers().forEach((name, value) -> headers.set(spelling(name), value));
         if (reply.status() != 204) { // RFC 9110, section 8.6
             headers.set("Content-length", reply.body().length());
         }
         return head;
+    }
+
+    private static String now() {
+        var now = Instant.now();
+        var last = date;
+        if (last.epochSecond() != now.getEpochSecond()) {
+            last = new DateHeader(now.getEpochSecond(), DateFormatter.format(Date.from(now)));
+            date = last;
+        }
+        return last.text();
     }
 
     /// Names are case-insensitive, but a script may search for the spelling of released versions.

@@ -4,12 +4,16 @@ import io.moldau.broker.admin.auth.LoginListener;
 import io.moldau.broker.admin.auth.LoginPolicy;
 import io.moldau.broker.api.Auditor;
 import io.moldau.broker.config.AdminSecurity;
+import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ListenerSpec;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.metadata.ClusterImage;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /// Derives the authentication of the admin API or the schema registry from the node's listeners and
@@ -21,11 +25,47 @@ record AdminLoginPolicy(
         Auditor auditor,
         Service service,
         boolean allowsInsecureRemoteClients,
-        long verificationLifetimeMs)
+        long verificationLifetimeMs,
+        AtomicReference<Requirement> lastRequirement)
         implements LoginPolicy {
+    /// Whether one state requires a login, which takes a pass over all nodes to find out.
+    private record Requirement(
+            BrokerConfig settings, WeakReference<ClusterImage> image, boolean isRequired) {}
+
+    AdminLoginPolicy(
+            NodeContext node,
+            ClientSecurity security,
+            AdminSecurity selected,
+            Auditor auditor,
+            Service service,
+            boolean allowsInsecureRemoteClients,
+            long verificationLifetimeMs) {
+        this(
+                node,
+                security,
+                selected,
+                auditor,
+                service,
+                allowsInsecureRemoteClients,
+                verificationLifetimeMs,
+                new AtomicReference<>());
+    }
+
     @Override
+    @SuppressWarnings("ReferenceEquality") // Both are immutable, and expensive to compare.
     public boolean isLoginRequired() {
-        return AdminSecurity.isLoginRequired(node.settings().current(), node.quorum().image());
+        var settings = node.settings().current();
+        var image = node.quorum().image();
+        var last = lastRequirement.get();
+        if (last == null || last.settings() != settings || !last.image().refersTo(image)) {
+            last =
+                    new Requirement(
+                            settings,
+                            new WeakReference<>(image),
+                            AdminSecurity.isLoginRequired(settings, image));
+            lastRequirement.set(last);
+        }
+        return last.isRequired();
     }
 
     @Override

@@ -118,7 +118,8 @@ class RegistryServingTest {
         client.send("GET /subjects/secret-value/versions/7");
 
         assertThat(nodes.metrics())
-                .anyMatch(line -> line.matches("moldau_registry_schemas\\{type=\"PROTOBUF\"} 1(.0)?"))
+                .anyMatch(
+                        line -> line.matches("moldau_registry_schemas\\{type=\"PROTOBUF\"} 1(.0)?"))
                 .anyMatch(line ->
                         line.startsWith(
                                 "moldau_registry_errors_total{code=\"40402\",request=\"GET /subjects/{subject}/versions/{version}\"} 1"))
@@ -141,7 +142,11 @@ class RegistryServingTest {
                                     survivor.send("GET /subjects/kept/versions/latest"),
                                     survivor.send("GET /subjects/kept/versions/1")))
                     .allMatch(response -> response.contains("'id':" + id));
-            assertThat(survivor.send("GET /schemas/ids/%s?fetchMaxId=false&subject=other".formatted(id))).contains("Order");
+            assertThat(
+                            survivor.send(
+                                    "GET /schemas/ids/%s?fetchMaxId=false&subject=other"
+                                            .formatted(id)))
+                    .contains("Order");
             assertThat(survivor.send("GET /associations/resources/-/kept")).isEqualTo("[]");
             assertThat(
                             List.of(

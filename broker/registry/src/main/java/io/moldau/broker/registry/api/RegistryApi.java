@@ -97,7 +97,9 @@ public final class RegistryApi implements LocalRegistry {
                         // Serializers look up and register with POST. An old maximum is wrong.
                         storeOf(
                                 access,
-                                (isRead || method.equals("POST")) && !Boolean.parseBoolean(query.getOrDefault("fetchMaxId", ""))),
+                                (isRead || method.equals("POST"))
+                                        && !Boolean.parseBoolean(
+                                                query.getOrDefault("fetchMaxId", ""))),
                         access,
                         match.parameters(),
                         query,

@@ -42,9 +42,11 @@ final class MatchCache {
             long bytes =
                     ENTRY_BYTES
                             + 2L * subject.length()
-                            + (long) HEAP_PER_CONTRACT_BYTE * request.contract().getSerializedSize();
+                            + (long) HEAP_PER_CONTRACT_BYTE
+                                    * request.contract().getSerializedSize();
             for (var each : references) {
-                bytes += 2 * REFERENCE_BYTES + 2L * (each.name().length() + each.subject().length());
+                bytes +=
+                        2 * REFERENCE_BYTES + 2L * (each.name().length() + each.subject().length());
             }
             return Math.clamp(bytes, 0, Integer.MAX_VALUE);
         }

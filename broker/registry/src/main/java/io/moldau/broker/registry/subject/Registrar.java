@@ -166,12 +166,15 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         if (request.id() != null || request.number() != null || live.isEmpty()) {
             return Optional.empty();
         }
-        return match(MatchCache.Kind.REGISTRATION, registry, deadline ->
-                        existing(
-                                Candidate.of(request, subject, registry, access, deadline),
-                                live,
-                                registry,
-                                deadline))
+        return match(
+                        MatchCache.Kind.REGISTRATION,
+                        registry,
+                        deadline ->
+                                existing(
+                                        Candidate.of(request, subject, registry, access, deadline),
+                                        live,
+                                        registry,
+                                        deadline))
                 .map(version -> registered(version, registry));
     }
 

@@ -28,8 +28,9 @@ public record SchemaRequest(
         @Nullable Integer version,
         @Nullable UUID guid) {
     SchemaRequest withText(String other) {
- return new SchemaRequest(type, other, references, contract, normalizes, id, version, guid);
-}
+        return new SchemaRequest(
+                type, other, references, contract, client, normalizes, id, version, guid);
+    }
 
     /// Returns the number that the version must have.
     @Nullable Integer number() {

@@ -50,7 +50,11 @@ public final class SchemaStore {
 
     /// What the requests of a node share.
     private record Shared(
-            ReadBarrier barrier, ParsingQueue lookups, ParsingQueue checks, SubjectLocks locks, MatchCache matches) {}
+            ReadBarrier barrier,
+            ParsingQueue lookups,
+            ParsingQueue checks,
+            SubjectLocks locks,
+            MatchCache matches) {}
 
     private enum Barrier {
         NOT_TRIED,
@@ -68,7 +72,8 @@ public final class SchemaStore {
                         new ReadBarrier(store, clock),
                         new ParsingQueue("schema-lookup", memory, clock),
                         new ParsingQueue("schema-check", memory, clock),
-                        new SubjectLocks(), new MatchCache(memory.limitBytes() / 4)),
+                        new SubjectLocks(),
+                        new MatchCache(memory.limitBytes() / 4)),
                 "",
                 false);
     }

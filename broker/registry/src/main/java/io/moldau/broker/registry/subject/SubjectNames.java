@@ -72,7 +72,8 @@ public final class SubjectNames {
     /// An unpaired surrogate has no encoding in UTF-8, so other nodes would store another text.
     public static boolean isUnicode(String text) {
         for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i++))) {
+            if (Character.isSurrogate(text.charAt(i))
+                    && Character.isBmpCodePoint(text.codePointAt(i++))) {
                 return false;
             }
         }
