@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ abstract class CopyCommand extends RegistryCommand {
 
     @Option(
             names = "--dry-run",
-            description = "only look for conflicts, and count what would be copied")
+            description = "only report the problems, and count what would be copied")
     private boolean isDryRun;
 
     final RegistryHttp other(String url) {
@@ -45,27 +44,27 @@ abstract class CopyCommand extends RegistryCommand {
     }
 
     final RegistryContent read(RegistryTransport registry) {
-        var reader = new RegistryReader(new RegistryClient(registry), new ProgressLine(session()));
-        return reader.read(reader.subjects());
+        return new RegistryReader(new RegistryClient(registry), new ProgressLine(session())).read();
     }
 
     private boolean isExcluded(String subject) {
         return excluded != null && excluded.matcher(subject).matches();
     }
 
-    final int copy(RegistryContent source, RegistryTransport target, Consumer<RegistryCopy> write) {
+    /// @param origin the cluster's registry, if that is the source
+    final int copy(RegistryContent source, RegistryTransport target, @Nullable RegistryClient origin, boolean reusesDeletedIds) {
+        source.removeUnresolvable();
         source.removeSubjects(this::isExcluded);
         if (source.versions().isEmpty()) {
             throw CliException.failure(
                     "The source has no schemas that this user may read, so nothing was copied.");
         }
         var copy =
-                new RegistryCopy(source, new RegistryClient(target), new ProgressLine(session()));
+                new RegistryCopy(source, new RegistryClient(target), reusesDeletedIds, new ProgressLine(session()));
         copy.checkConflicts();
-        boolean copies = copy.problems().isEmpty() && !isDryRun;
-        copy.dropUnsupportedSettings();
+        boolean copies = copy.isPossible() && !isDryRun;
         if (copies) {
-            write.accept(copy);
+            copy.copy(origin);
             copy.verify();
         }
         var problems = copy.problems();
@@ -94,12 +93,12 @@ abstract class CopyCommand extends RegistryCommand {
                             .formatted(
                                     Words.count(source.versions().size(), "version"),
                                     Words.count(source.subjects().size(), "subject"));
-            printLines(List.of(summary(total, missing, problems.size(), copies)));
+            printLines(List.of(summary(total, missing, problems.size(), copies, copy.isPossible())));
         }
         return problems.isEmpty() ? ExitStatus.OK : ExitStatus.FAILURE;
     }
 
-    private static String summary(String total, int missing, int problems, boolean hasCopied) {
+    private static String summary(String total, int missing, int problems, boolean hasCopied, boolean isPossible) {
         if (problems > 0) {
             return "%s among %s%s. %s"
                     .formatted(
@@ -108,7 +107,7 @@ abstract class CopyCommand extends RegistryCommand {
                             problems > PRINTED_PROBLEMS_MAX ? "; --format json lists all" : "",
                             hasCopied
                                     ? "The rest was copied. Repeat the command when they are solved."
-                                    : "Nothing was changed.");
+                                    : "Nothing was changed." + (isPossible ? " Without --dry-run, the rest would be copied." : ""));
         }
         return hasCopied
                 ? "The target has the %s that this user may read in the source, with the same ids. New: %s."
@@ -143,15 +142,14 @@ abstract class CopyCommand extends RegistryCommand {
 
         @Override
         int run(ListenerRegistry registry) {
-            Consumer<RegistryCopy> write = copy -> copy.copy(null, reusesDeletedIds);
             if (topic != null && url == null) {
-                return copy(SchemasTopic.read(settings(), topic), registry, write);
+                return copy(SchemasTopic.read(settings(), topic), registry, null, reusesDeletedIds);
             }
             if (topic != null || url == null) {
                 throw CliException.usage("Set either --from or --from-topic.");
             }
             try (var source = other(url)) {
-                return copy(read(source), registry, write);
+                return copy(read(source), registry, null, reusesDeletedIds);
             }
         }
     }
@@ -175,7 +173,7 @@ abstract class CopyCommand extends RegistryCommand {
                 return copy(
                         read(registry),
                         target,
-                        copy -> copy.copy(new RegistryClient(registry), false));
+                        new RegistryClient(registry), false);
             }
         }
     }

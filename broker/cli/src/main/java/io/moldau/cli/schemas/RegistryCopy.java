@@ -1,5 +1,6 @@
 package io.moldau.cli.schemas;
 
+import io.moldau.broker.records.registry.Subjects;
 import io.moldau.broker.records.registry.RegistryTransport;
 import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.cli.common.ProgressLine;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +34,12 @@ final class RegistryCopy {
     private final RegistryClient target;
     private final RegistryReader reader;
     private final ProgressLine progress;
-    private final Set<String> targetSubjects;
     private final RegistryContent before;
+    private final SettingsPlan settings;
+    private final TargetCheck check;
+    private final boolean isChecked;
     private final boolean isToMoldau;
+    private final boolean reusesDeletedIds;
 
     /// By the version or the subject that it concerns.
     private final Map<String, String> problems = new LinkedHashMap<>();
@@ -43,20 +48,35 @@ final class RegistryCopy {
     private final List<String> notices = new ArrayList<>();
 
     /// Reads the target.
-    RegistryCopy(RegistryContent source, RegistryClient target, ProgressLine progress) {
+    ///
+    /// @param reusesDeletedIds whether a schema may get the id of one that the target has deleted
+    RegistryCopy(RegistryContent source, RegistryClient target, boolean reusesDeletedIds, ProgressLine progress) {
+        this.reusesDeletedIds = reusesDeletedIds;
         this.source = source;
         this.target = target;
         this.progress = progress;
         this.isToMoldau = target.transport() instanceof ListenerRegistry;
         this.reader = new RegistryReader(target, progress);
-        this.targetSubjects = reader.subjects();
-        this.before = reader.read(targetSubjects);
+        var subjects = reader.subjects();
+        subjects.addAll(source.subjects());
+        this.before = reader.read(subjects, source.contexts());
+        this.check = new TargetCheck(source, target, this::report);
+        this.isChecked = check.isOffered();
+        if (isToMoldau || isChecked) {
+            source.removeUnsupportedSettings();
+        }
+        this.settings = new SettingsPlan(source, before);
     }
 
     List<String> problems() {
-        return problems.entrySet().stream()
-                .map(each -> each.getKey() + ": " + each.getValue())
+        return Stream.concat(problems.entrySet().stream(), source.leftOut().entrySet().stream())
+                .map(each -> (each.getKey().isEmpty() ? GLOBAL : each.getKey()) + ": " + each.getValue())
                 .toList();
+    }
+
+    /// Returns true if there is no problem other than what the copy leaves out.
+    boolean isPossible() {
+        return problems.isEmpty();
     }
 
     List<String> notices() {
@@ -72,23 +92,24 @@ final class RegistryCopy {
     /// Finds the ids and versions that have two schemas, and what the target cannot hold. Changes
     /// nothing.
     void checkConflicts() {
-        var inSource = new HashMap<Integer, Entry>();
-        var inTarget = new HashMap<Integer, Entry>();
-        before.versions().values().forEach(each -> inTarget.putIfAbsent(each.id(), each));
+        var inSource = new HashMap<String, Entry>();
+        var inTarget = new HashMap<String, Entry>();
+        before.versions().values().forEach(each -> inTarget.putIfAbsent(each.qualifiedId(), each));
         for (var entry : source.versions().values()) {
-            var earlier = inSource.computeIfAbsent(entry.id(), _ -> entry);
-            var sameId = inTarget.get(entry.id());
+            var earlier = inSource.computeIfAbsent(entry.qualifiedId(), _ -> entry);
+            var sameId = inTarget.get(entry.qualifiedId());
             var sameName = before.versions().get(entry.name());
-            if (isToMoldau && entry.name().subject().startsWith(":.")) {
-                report(
-                        entry.name(),
-                        "Moldau's schema registry does not support contexts. Leave it out with --exclude.");
-            } else if (isToMoldau
-                    && (entry.schema().containsKey("metadata")
-                            || entry.schema().containsKey("ruleSet"))) {
-                report(
-                        entry.name(),
-                        "It has metadata or rules, and Moldau's schema registry does not support data contracts. Leave it out with --exclude.");
+            var excluded =
+                    source.referencesOf(entry).values().stream()
+                            .filter(name -> !source.versions().containsKey(name) && !before.versions().containsKey(name))
+                            .findFirst();
+            if (excluded.isPresent()) {
+                report(entry.name(), "It refers to %s, which is excluded.".formatted(excluded.get()));
+            } else if (hasEncryptedMetadata(entry)) {
+                report(entry.name(), "The topic has its sensitive metadata only encrypted. Import with --from.");
+            } else if (before.isAlias(entry.name().subject())
+                    && (sameName == null || (entry.isDeleted() && !sameName.isDeleted()))) {
+                report(entry.name(), "In the target, its subject is an alias. Remove the alias there first.");
             } else if (!earlier.schema().equals(entry.schema())) {
                 report(
                         entry.name(),
@@ -106,12 +127,55 @@ final class RegistryCopy {
                                 .formatted(entry.id(), sameId.name()));
             }
         }
+        if (isChecked) {
+            askTarget();
+        }
+    }
+
+    private static boolean hasEncryptedMetadata(Entry entry) {
+        return entry.schema().get("metadata") instanceof Map<?, ?> metadata
+                && metadata.get("properties") instanceof Map<?, ?> properties
+                && properties.containsKey("__enc__");
+    }
+
+    private void askTarget() {
+        var missing = missing();
+        var added = new HashMap<String, Integer>();
+        long chars = 0;
+        int done = 0;
+        for (var entry : missing) {
+            progress.show(
+                    "Checking %s %s of %s versions".formatted(ProgressLine.bar(done, missing.size()), done++, missing.size()));
+            check.checkVersion(entry, reusesDeletedIds);
+            added.merge(entry.name().subject(), 1, Integer::sum);
+            chars += entry.schema().toString().length();
+        }
+        progress.clear();
+        var deleting = deletions().stream().map(each -> each.name().subject()).collect(Collectors.toSet());
+        var changed = new TreeSet<>(added.keySet());
+        changed.addAll(settings.configs.keySet());
+        changed.addAll(deleting);
+        settings.withModes.stream()
+                .filter(name -> !Objects.equals(wantedMode(name), before.modes().get(name)))
+                .forEach(changed::add);
+        for (var name : changed) {
+            check.checkSubject(name, settings.configs.getOrDefault(name, Map.of()), added.getOrDefault(name, 0), deleting.contains(name));
+        }
+        var contexts = new TreeSet<>(source.contexts());
+        contexts.removeAll(before.contexts());
+        changed.removeAll(added.keySet());
+        changed.removeAll(before.subjects());
+        changed.remove("");
+        check.checkLimits(missing.size() + contexts.size() + changed.size(), chars);
     }
 
     /// A registry may respell a schema, so it decides whether two texts are equal.
     private boolean hasSchema(Entry inTarget, Entry entry) {
         if (inTarget.schema().equals(entry.schema())) {
             return true;
+        }
+        if (!inTarget.hasContractOf(entry)) {
+            return false;
         }
         var found =
                 target.request(
@@ -123,31 +187,11 @@ final class RegistryCopy {
                 && RegistryClient.number(version.get("id")) == entry.id();
     }
 
-    /// Reports each setting that Moldau lacks, so that the others of its subject are still copied.
-    void dropUnsupportedSettings() {
-        source.configs()
-                .forEach((subject, config) -> {
-                    var unsupported =
-                            config.keySet().stream()
-                                    .filter(name ->
-                                            isToMoldau
-                                                    && !Set.of("compatibility", "normalize")
-                                                            .contains(name))
-                                    .toList();
-                    if (!unsupported.isEmpty()) {
-                        report(
-                                subject.isEmpty() ? GLOBAL : subject,
-                                "Moldau's schema registry does not support %s, which is left out."
-                                        .formatted(String.join(", ", unsupported)));
-                        unsupported.forEach(config::remove);
-                    }
-                });
-    }
-
     /// @param origin the cluster's registry, if that is the source
-    /// @param reusesDeletedIds whether a schema may get the id of one that the target has deleted
-    void copy(@Nullable RegistryClient origin, boolean reusesDeletedIds) {
-        reserveIds(origin);
+    void copy(@Nullable RegistryClient origin) {
+        for (var context : source.contexts()) {
+            reserveIds(context, origin);
+        }
         var missing = missing();
         var importing = new TreeSet<String>();
         int done = 0;
@@ -163,11 +207,6 @@ final class RegistryCopy {
                 if (importing.add(subject)) {
                     change(subject, "PUT", "mode/%s?force=true", Map.of("mode", IMPORT));
                 }
-                var body = new HashMap<String, Object>(entry.schema());
-                body.putAll(Map.of("id", entry.id(), "version", entry.name().version()));
-                if (entry.guid() != null) {
-                    body.put("guid", entry.guid());
-                }
                 report(
                         entry.name(),
                         target.request(
@@ -176,10 +215,18 @@ final class RegistryCopy {
                                         .formatted(
                                                 RegistryClient.segment(subject),
                                                 reusesDeletedIds ? "?force=true" : ""),
-                                body));
+                                entry.registration()));
+                if (isChecked && entry.isDeleted() && !problems.containsKey(entry.name().toString())) {
+                    delete(entry); // Later, a version that refers to it would prevent that.
+                }
             }
-            copyDeletions();
-            copyConfigs();
+            for (var entry : deletions().reversed()) {
+                if (!isChecked || before.versions().containsKey(entry.name())) {
+                    delete(entry);
+                }
+            }
+            settings.configs.forEach((name, config) -> change(name, "PUT", name.isEmpty() ? "config" : "config/%s", config));
+            notices.addAll(settings.notices);
         } finally {
             progress.clear();
             endImport(importing);
@@ -188,18 +235,19 @@ final class RegistryCopy {
 
     /// Records may name the IDs of subjects that are excluded or were deleted. A target that cannot
     /// reserve them continues after its highest ID, so the source must continue elsewhere.
-    private void reserveIds(@Nullable RegistryClient origin) {
-        int maxId = source.maxId().get();
+    private void reserveIds(String context, @Nullable RegistryClient origin) {
+        int maxId = source.maxIds().getOrDefault(context, 0);
+        var path = "schemas/max-id?subject=" + RegistryClient.segment(context);
         if (isToMoldau) {
-            var _ = target.send("PUT", "schemas/max-id", Map.of("maxId", maxId));
-        } else if (!reserves(target, maxId)) {
-            int lastId = source.versions().values().stream().mapToInt(Entry::id).max().orElse(0);
+            var _ = target.send("PUT", path, Map.of("maxId", maxId));
+        } else if (!reserves(target, path, maxId)) {
+            int lastId = source.versions().values().stream().filter(each -> Subjects.context(each.name().subject()).equals(context)).mapToInt(Entry::id).max().orElse(0);
             if (lastId < maxId) {
                 notices.add(
                         "The source has assigned ids up to %s, and the target cannot reserve them. It may assign those that were not copied again."
                                 .formatted(maxId));
             }
-            if (origin != null && !reserves(origin, lastId)) {
+            if (origin != null && !reserves(origin, path, lastId)) {
                 report(
                         "New schemas",
                         "Both registries may give them the same ids. Repeat the command as a user with Alter on the cluster.");
@@ -207,73 +255,47 @@ final class RegistryCopy {
         }
     }
 
-    private static boolean reserves(RegistryClient registry, int maxId) {
+    private static boolean reserves(RegistryClient registry, String path, int maxId) {
         try {
-            return registry.request("PUT", "schemas/max-id", Map.of("maxId", maxId)).errorCode()
+            return registry.request("PUT", path, Map.of("maxId", maxId)).errorCode()
                     == 0;
         } catch (SchemaLookupException _) {
             return false;
         }
     }
 
-    private void copyDeletions() {
-        for (var entry : source.inOrderOfReferences().reversed()) {
-            var existing = before.versions().get(entry.name());
-            if (entry.isDeleted() && (existing == null || !existing.isDeleted())) {
-                // A failure shows in the final check.
-                var _ =
-                        target.request(
-                                "DELETE",
-                                "subjects/%s/versions/%s"
-                                        .formatted(
-                                                RegistryClient.segment(entry.name().subject()),
-                                                entry.name().version()),
-                                null);
-            }
-        }
+    /// Returns the versions that are deleted only in the source.
+    private List<Entry> deletions() {
+        return source.inOrderOfReferences().stream()
+                .filter(entry -> {
+                    var existing = before.versions().get(entry.name());
+                    return entry.isDeleted() && (existing == null || !existing.isDeleted());
+                })
+                .toList();
     }
 
-    /// The global configuration is copied unless the target has other subjects, which it would
-    /// affect. The copied subjects then get it as their own.
-    private void copyConfigs() {
-        var subjects = source.subjects();
-        var global = source.configs().getOrDefault("", Map.of());
-        boolean differs = !hasConfig(before, "", global);
-        boolean copiesGlobal = differs && subjects.containsAll(targetSubjects);
-        if (copiesGlobal) {
-            report(GLOBAL, target.request("PUT", "config", global));
-        }
-        for (var subject : subjects) {
-            var config =
-                    new HashMap<>(differs && !copiesGlobal ? global : Map.<String, Object>of());
-            config.putAll(source.configs().getOrDefault(subject, Map.of()));
-            if (!hasConfig(before, subject, config)) {
-                change(subject, "PUT", "config/%s", config);
-            } else if (config.isEmpty() && before.configs().containsKey(subject)) {
-                notices.add(
-                        "%s keeps a configuration that it has only in the target."
-                                .formatted(subject));
-            }
-        }
+    /// A failure shows in the final check.
+    private void delete(Entry entry) {
+            var _ =
+                    target.request(
+                            "DELETE",
+                            "subjects/%s/versions/%s"
+                                    .formatted(RegistryClient.segment(entry.name().subject()), entry.name().version()),
+                            null);
     }
 
-    private static boolean hasConfig(
-            RegistryContent content, String subject, Map<String, Object> config) {
-        return content.configs()
-                .getOrDefault(subject, Map.of())
-                .entrySet()
-                .containsAll(config.entrySet());
+    private @Nullable String wantedMode(String name) {
+        return Stream.of(source.modes().get(name), before.modes().get(name))
+                .filter(mode -> mode != null && !mode.equals(IMPORT))
+                .findFirst()
+                .orElse(null);
     }
 
     /// Also ends the mode where an earlier copy was interrupted.
     private void endImport(Set<String> importing) {
-        for (var subject : source.subjects()) {
+        for (var subject : settings.withModes) {
             var former = before.modes().get(subject);
-            var wanted =
-                    Stream.of(source.modes().get(subject), former)
-                            .filter(mode -> mode != null && !mode.equals(IMPORT))
-                            .findFirst()
-                            .orElse(null);
+            var wanted = wantedMode(subject);
             if (!Objects.equals(wanted, importing.contains(subject) ? IMPORT : former)) {
                 change(
                         subject,
@@ -286,7 +308,7 @@ final class RegistryCopy {
 
     /// Reads the target again, and compares each version with the source.
     void verify() {
-        var after = reader.read(source.subjects());
+        var after = reader.read(source.subjects(), source.contexts());
         var extra =
                 before.versions().keySet().stream()
                         .filter(name -> !source.versions().containsKey(name))
@@ -296,12 +318,18 @@ final class RegistryCopy {
                     "The target keeps %s that this copy does not have, such as %s."
                             .formatted(Words.count(extra.size(), "version"), extra.getFirst()));
         }
+        for (var name : settings.configs.keySet()) {
+            var lost = settings.lostFields(name, after);
+            if (!lost.isEmpty()) {
+                report(name, "The target has not stored %s.".formatted(String.join(", ", lost)));
+            }
+        }
         for (var entry : source.versions().values()) {
             var copy = after.versions().get(entry.name());
             if (copy == null) {
                 report(entry.name(), "The target lacks it.");
             } else if (copy.id() != entry.id() || !hasSchema(copy, entry)) {
-                report(entry.name(), "The target has another id or schema.");
+                report(entry.name(), "The target has another id, schema, metadata or rule set.");
             } else if (copy.isDeleted() != entry.isDeleted()) {
                 report(
                         entry.name(),

@@ -100,14 +100,7 @@ final class SchemasTopic {
                     applyVersion(
                             new Name(subject, RegistryClient.number(key.get("version"))), value);
             case "CONFIG" -> content.putConfig(subject, value == null ? Map.of() : value);
-            case "MODE" ->
-                    content.modes()
-                            .compute(
-                                    subject,
-                                    (_, _) ->
-                                            value == null || subject.isEmpty()
-                                                    ? null
-                                                    : String.valueOf(value.get("mode")));
+            case "MODE" -> content.putMode(subject, value == null ? null : value.get("mode"));
             case "DELETE_SUBJECT" -> {
                 int last = value == null ? 0 : RegistryClient.number(value.get("version"));
                 List.copyOf(content.versionsOf(subject)).stream()
@@ -115,9 +108,17 @@ final class SchemasTopic {
                         .forEach(each -> content.put(each.deleted()));
             }
             case "CLEAR_SUBJECT" ->
-                    (subject.isEmpty() ? content.versions().values() : content.versionsOf(subject))
-                            .removeIf(each -> value != null && each.isDeleted());
-            case "NOOP", "CONTEXT" -> {} // A subject in a context is rejected by its name.
+                    (RegistryContent.isContext(subject) ? content.versions().values() : content.versionsOf(subject))
+                            .removeIf(each ->
+                                    value != null
+                                            && each.isDeleted()
+                                            && (subject.equals(RegistryContent.ROOT) || each.name().subject().startsWith(subject)));
+            case "ASSOC" ->
+                    content.leftOut()
+                            .compute(
+                                    "The association of " + subject,
+                                    (_, _) -> value == null ? null : "An import does not copy associations.");
+            case "NOOP", "CONTEXT" -> {} // A context exists once it has a version.
             case String other ->
                     throw new CodecException(
                             "Moldau's schema registry does not support keys of the type %s."

@@ -76,12 +76,17 @@ class BackupSchemasTest {
         registry.add("shop.Order", record("count"), "");
         registry.add("orders-value", "{'type':'array','items':'Order'}", REFERENCE);
         registry.send("PUT /config", "{'compatibility':'FULL'}");
+        registry.add(":.dev:keys", "'long'", ",'metadata':{'properties':{'k':'v'}}");
+        registry.send("PUT /config/:.dev:orders-key", "{'alias':'keys'}");
+        registry.add(":.emptied:a", "'long'", "");
+        registry.send("DELETE /subjects/:.emptied:a");
+        registry.send("DELETE /subjects/:.emptied:a?permanent=true");
         var values = Files.writeString(directory.resolve("values"), "[{\"count\":7}]");
         run(nodes.node(1), "topics create orders -c confluent.value.schema.validation=true")
                 .assertSuccess();
         run(nodes.node(1), "produce orders --value-format avro -i " + values).assertSuccess();
         run(nodes.node(1), "backup create").assertSuccess();
-        backedUp = registry.send("GET /schemas");
+        backedUp = registry.send("GET /schemas?subjectPrefix=:*:&aliases=true");
     }
 
     private String restoreTopic() {
@@ -109,8 +114,9 @@ class BackupSchemasTest {
             node.restore(null, new NoProgress());
 
             var registry = RegistryTestClient.of(node);
-            assertThat(registry.send("GET /schemas")).isEqualTo(backedUp);
+            assertThat(registry.send("GET /schemas?subjectPrefix=:*:&aliases=true")).isEqualTo(backedUp);
             assertThat(registry.send("GET /config")).contains("FULL");
+            assertThat(registry.add(":.emptied:a", "'int'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
             assertThat(run(node, "consume orders -e --value-format auto").assertSuccess())
                     .contains("[{\"count\":7}]");
             return registry.add("new", "'int'", "");
@@ -140,7 +146,8 @@ class BackupSchemasTest {
                                 .configs(new ConfigResource(ConfigResource.Type.TOPIC, "copy")))
                 .containsEntry("confluent.value.schema.validation", "true")
                 .doesNotContainKey("schema.validation.mode");
-        assertThat(registry.send("GET /subjects")).isEqualTo("['copy-value','own','shop.Order']");
+        assertThat(registry.send("GET /subjects")).isEqualTo("[':.dev:keys','copy-value','own','shop.Order']");
+        assertThat(registry.send("GET /subjects/:.dev:copy-key/versions/1")).contains("'id':1", "'k':'v'");
         assertThat(registry.add("new", "'long'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }
 

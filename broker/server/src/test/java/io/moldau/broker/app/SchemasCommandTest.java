@@ -120,6 +120,23 @@ class SchemasCommandTest {
         assertFails(run("schemas list"), "schema.registry.listen");
     }
 
+    private static void addContextsAndContracts(RegistryTestClient source) {
+        source.send("PUT /mode/:.dev:", "{'mode':'IMPORT'}");
+        source.add(":.dev:part", record("part"), ",'id':2,'metadata':{'properties':{'k':''}}");
+        source.send("DELETE /subjects/:.dev:part");
+        source.add(":.dev:whole", "['Order']",
+                ",'id':3,'references':[{'name':'Order','subject':'part','version':1}],'ruleSet':{'domainRules':[{'name':'r','type':'CEL'}]}");
+        source.add(":.dev:unparsed", "message {", ",'id':4,'schemaType':'PROTOBUF'");
+        source.send("PUT /config/:.dev:", "{'defaultMetadata':{'tags':{'a':['PII']}},'validateNewSchemas':false}");
+        source.send("PUT /mode/:.dev:", "{'mode':'READONLY'}");
+        source.add("renamed", "'long'", "");
+        source.add(":.other:renamed", "'string'", ",'metadata':{}");
+        source.send("PUT /config/renamed", "{'alias':'b'}");
+        source.send("PUT /config/nickname", "{'alias':':.dev:whole'}");
+        source.send("PUT /config/unused", "{'compatibilityGroup':'major'}");
+        source.send("PUT /config/:.__GLOBAL:", "{'compatibility':'FORWARD'}");
+    }
+
     @Test
     void importAndExportKeepIdsVersionsGuidsDeletionsAndSettings() {
         var middle = start(1);
@@ -139,18 +156,23 @@ class SchemasCommandTest {
         source.send("PUT /config/b", "{'compatibility':'FULL'}");
         source.send("PUT /config", "{'compatibility':'NONE'}");
         source.send("PUT /mode/z", "{'mode':'READONLY'}");
+        addContextsAndContracts(source);
         middle.send("PUT /mode/a", "{'mode':'IMPORT'}"); // As after an interruption.
 
         assertThat(run("schemas import --dry-run --from " + url(2)).assertSuccess())
-                .contains("The target lacks 4");
+                .contains("The target lacks 9");
         assertThat(run("schemas import --from " + url(2)).assertSuccess())
-                .contains("the 4 versions of 3 subjects", "New: 4");
+                .contains("the 9 versions of 10 subjects", "New: 9");
         assertThat(run("schemas import --from " + url(2)).assertSuccess()).contains("New: 0");
         run("schemas export --to " + url(3)).assertSuccess();
 
         for (var line :
                 List.of(
-                        "GET /schemas?deleted=true",
+                        "GET /schemas?deleted=true&subjectPrefix=:*:&aliases=true",
+                        "GET /config/:.__GLOBAL:",
+                        "GET /config/:.dev:",
+                        "GET /config/unused",
+                        "GET /mode/:.dev:",
                         "GET /config",
                         "GET /config/b",
                         "GET /mode/z",
@@ -248,11 +270,34 @@ class SchemasCommandTest {
         assertThat(target.send("GET /config/a")).contains("FULL");
         produceSchemasTopic(
                 "{'keytype':'CONFIG','subject':'later'}",
-                "{'compatibilityLevel':'NONE','compatibilityGroup':'major'}");
+                "{'compatibilityLevel':'NONE','compatibilityGroup':'major','aliasForDeks':'keys'}");
         assertFails(
                 run("schemas import --from-topic _schemas"),
-                "later: Moldau's schema registry does not support compatibilityGroup");
-        assertThat(target.send("GET /config/later")).contains("NONE");
+                "later: Moldau's schema registry does not support aliasForDeks");
+        assertThat(target.send("GET /config/later")).contains("NONE", "major");
+        produceSchemasTopic(
+                "{'keytype':'SCHEMA','subject':':.dev:d','version':1}",
+                body("'float'", ",'id':10,'metadata':{'tags':{},'properties':{'k':'v'}}"),
+                "{'keytype':'SCHEMA','subject':'dangling','version':1}",
+                body("['X']", ",'id':13,'references':[{'name':'X','subject':'gone','version':1}]"));
+        assertFails(run("schemas import --from-topic _schemas"), "dangling version 1: It refers to gone version 1", "The rest was copied");
+        assertThat(target.send("GET /schemas/ids/10?subject=d")).contains("float", "'k':'v'");
+        target.send("DELETE /subjects/b?permanent=true");
+        produceSchemasTopic(
+                "{'keytype':'SCHEMA','subject':'b','version':3}",
+                body("'double'", ",'id':12"),
+                "{'keytype':'SCHEMA','subject':'e','version':1}",
+                body("'int'", ",'id':14,'ruleSet':{'domainRules':[{'name':'e','type':'ENCRYPT'}]}"),
+                "{'keytype':'SCHEMA','subject':'x','version':1}",
+                body("<x/>", ",'id':15,'schemaType':'XML'"));
+        for (var option : List.of("--dry-run ", "")) {
+            assertFails(
+                    run("schemas import %s--from-topic _schemas".formatted(option)),
+                    "b version 3: The id 12 may have belonged to another schema",
+                    "e version 1: Invalid rule set",
+                    "x version 1: Invalid schema",
+                    "Nothing was changed");
+        }
         produceSchemasTopic(
                 "{'keytype':'SCHEMA','subject':'c','version':1}", body("'string'", ",'id':10"));
         assertFails(

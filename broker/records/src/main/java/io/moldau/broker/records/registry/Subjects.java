@@ -6,11 +6,11 @@ import org.jspecify.annotations.NullMarked;
 
 /// The names of subjects. `:.CONTEXT:NAME` is a subject outside the default context.
 @NullMarked
-final class Subjects {
+public final class Subjects {
     private Subjects() {}
 
     /// Returns the prefix that names the context, or an empty string.
-    static String context(String subject) {
+    public static String context(String subject) {
         return subject.startsWith(":.") ? subject.substring(0, subject.indexOf(':', 1) + 1) : "";
     }
 

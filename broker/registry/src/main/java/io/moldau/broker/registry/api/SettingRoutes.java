@@ -2,6 +2,7 @@ package io.moldau.broker.registry.api;
 
 import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.metadata.schema.Contexts;
+import io.moldau.proto.registry.Compatibility;
 import io.moldau.proto.registry.Mode;
 import io.moldau.proto.registry.Settings;
 import java.util.List;
@@ -44,8 +45,8 @@ final class SettingRoutes {
 
     private static Object config(
             Settings.Builder settings, Request request, RegistryError absence) {
-        if (isGlobal(request)) {
-            settings.setCompatibility(settings.getCompatibility());
+        if (isGlobal(request) && !settings.hasCompatibility()) {
+            settings.setCompatibility(Compatibility.BACKWARD);
         }
         var json = ConfigJson.of(settings.build(), ConfigJson.READ_LEVEL);
         if (json.isEmpty()) {

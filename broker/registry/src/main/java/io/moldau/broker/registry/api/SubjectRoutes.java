@@ -82,18 +82,20 @@ final class SubjectRoutes {
                                         request.subject(), properties, request.flag("deleted")));
     }
 
+    /// Only Moldau has `withSettings`, with which an export finds the subjects without versions.
     private static Object subjects(Request request) {
-        return request.page(
-                request
-                        .reader()
+        var subjects =
+                request.reader()
                         .subjects(
                                 request.store().current(),
-                                request.subjectPrefix(SubjectNames.ALL_CONTEXTS))
-                        .stream()
+                                request.subjectPrefix(SubjectNames.ALL_CONTEXTS),
+                                request.flag("withSettings"));
+        return request.page(
+                subjects.stream()
                         .filter(each ->
                                 request.flag("deletedOnly")
-                                        ? each.versions(false).isEmpty()
-                                        : !each.versions(request.flag("deleted")).isEmpty())
+                                        ? each.latest() == null
+                                        : each.latest() != null || request.flag("deleted"))
                         .map(SubjectImage::name));
     }
 

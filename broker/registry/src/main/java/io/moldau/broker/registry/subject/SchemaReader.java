@@ -171,11 +171,16 @@ public record SchemaReader(SchemaStore store, Access access) {
 
     /// Returns the subjects that have versions, in the order of their names.
     public List<SubjectImage> subjects(SchemasImage registry, String prefix) {
+        return subjects(registry, prefix, false);
+    }
+
+    /// @param withSettings whether to add those that have only settings
+    public List<SubjectImage> subjects(SchemasImage registry, String prefix, boolean withSettings) {
         var matching =
                 registry.subjects().values().stream()
                         .filter(each ->
-                                !each.versions().isEmpty()
-                                        && SubjectNames.matches(each.name(), prefix))
+                                (withSettings ? !Contexts.isContext(each.name()) : !each.versions().isEmpty())
+ && SubjectNames.matches(each.name(), prefix))
                         .toList();
         return access.describable(matching, SubjectImage::name).stream()
                 .sorted(Comparator.comparing(SubjectImage::name))
