@@ -52,7 +52,11 @@ abstract class CopyCommand extends RegistryCommand {
     }
 
     /// @param origin the cluster's registry, if that is the source
-    final int copy(RegistryContent source, RegistryTransport target, @Nullable RegistryClient origin, boolean reusesDeletedIds) {
+    final int copy(
+            RegistryContent source,
+            RegistryTransport target,
+            @Nullable RegistryClient origin,
+            boolean reusesDeletedIds) {
         source.removeUnresolvable();
         source.removeSubjects(this::isExcluded);
         if (source.versions().isEmpty()) {
@@ -60,7 +64,11 @@ abstract class CopyCommand extends RegistryCommand {
                     "The source has no schemas that this user may read, so nothing was copied.");
         }
         var copy =
-                new RegistryCopy(source, new RegistryClient(target), reusesDeletedIds, new ProgressLine(session()));
+                new RegistryCopy(
+                        source,
+                        new RegistryClient(target),
+                        reusesDeletedIds,
+                        new ProgressLine(session()));
         copy.checkConflicts();
         boolean copies = copy.isPossible() && !isDryRun;
         if (copies) {
@@ -93,12 +101,14 @@ abstract class CopyCommand extends RegistryCommand {
                             .formatted(
                                     Words.count(source.versions().size(), "version"),
                                     Words.count(source.subjects().size(), "subject"));
-            printLines(List.of(summary(total, missing, problems.size(), copies, copy.isPossible())));
+            printLines(
+                    List.of(summary(total, missing, problems.size(), copies, copy.isPossible())));
         }
         return problems.isEmpty() ? ExitStatus.OK : ExitStatus.FAILURE;
     }
 
-    private static String summary(String total, int missing, int problems, boolean hasCopied, boolean isPossible) {
+    private static String summary(
+            String total, int missing, int problems, boolean hasCopied, boolean isPossible) {
         if (problems > 0) {
             return "%s among %s%s. %s"
                     .formatted(
@@ -107,7 +117,10 @@ abstract class CopyCommand extends RegistryCommand {
                             problems > PRINTED_PROBLEMS_MAX ? "; --format json lists all" : "",
                             hasCopied
                                     ? "The rest was copied. Repeat the command when they are solved."
-                                    : "Nothing was changed." + (isPossible ? " Without --dry-run, the rest would be copied." : ""));
+                                    : "Nothing was changed."
+                                            + (isPossible
+                                                    ? " Without --dry-run, the rest would be copied."
+                                                    : ""));
         }
         return hasCopied
                 ? "The target has the %s that this user may read in the source, with the same ids. New: %s."
@@ -170,10 +183,7 @@ abstract class CopyCommand extends RegistryCommand {
         @Override
         int run(ListenerRegistry registry) {
             try (var target = other(url)) {
-                return copy(
-                        read(registry),
-                        target,
-                        new RegistryClient(registry), false);
+                return copy(read(registry), target, new RegistryClient(registry), false);
             }
         }
     }

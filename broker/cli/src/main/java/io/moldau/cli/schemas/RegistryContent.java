@@ -38,9 +38,19 @@ record RegistryContent(
     static final List<String> CONTRACT_FIELDS = List.of("metadata", "ruleSet");
 
     private static final Set<String> SETTINGS =
-            Set.of("compatibility", "normalize", "alias", "validateFields", "validateNewSchemas", "validateRules",
-                    "compatibilityPolicy", "compatibilityGroup", "defaultMetadata", "overrideMetadata",
-                    "defaultRuleSet", "overrideRuleSet");
+            Set.of(
+                    "compatibility",
+                    "normalize",
+                    "alias",
+                    "validateFields",
+                    "validateNewSchemas",
+                    "validateRules",
+                    "compatibilityPolicy",
+                    "compatibilityGroup",
+                    "defaultMetadata",
+                    "overrideMetadata",
+                    "defaultRuleSet",
+                    "overrideRuleSet");
 
     record Name(String subject, int version) implements Comparable<Name> {
         @Override
@@ -69,7 +79,9 @@ record RegistryContent(
             for (var field : List.of("schemaType", "schema", "references", "metadata", "ruleSet")) {
                 var value = json.get(field);
                 if (value != null && !value.equals(List.of())) {
-                    schema.put(field, CONTRACT_FIELDS.contains(field) ? withoutDefaults(value) : value);
+                    schema.put(
+                            field,
+                            CONTRACT_FIELDS.contains(field) ? withoutDefaults(value) : value);
                 }
             }
             return new Entry(name, RegistryClient.number(json.get("id")), guid, isDeleted, schema);
@@ -97,12 +109,18 @@ record RegistryContent(
         boolean hasContractOf(Entry other) {
             return CONTRACT_FIELDS.stream()
                     .allMatch(field ->
-                            schema.getOrDefault(field, Map.of()).equals(other.schema.getOrDefault(field, Map.of())));
+                            schema.getOrDefault(field, Map.of())
+                                    .equals(other.schema.getOrDefault(field, Map.of())));
         }
     }
 
     RegistryContent() {
-        this(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeMap<>(Map.of("", 0)), new TreeMap<>());
+        this(
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>(Map.of("", 0)),
+                new TreeMap<>());
     }
 
     static boolean isContext(String name) {
@@ -120,7 +138,9 @@ record RegistryContent(
         var result = new TreeMap<String, Object>();
         members.forEach((name, value) -> {
             if (value != null && !List.of("", false, List.of(), Map.of()).contains(value)) {
-                result.put(name.toString(), name.toString().endsWith("Rules") ? withoutDefaults(value) : value);
+                result.put(
+                        name.toString(),
+                        name.toString().endsWith("Rules") ? withoutDefaults(value) : value);
             }
         });
         return result;
@@ -139,8 +159,12 @@ record RegistryContent(
             var subject = qualify(entry.name().subject(), String.valueOf(json.get("subject")));
             int version = RegistryClient.number(json.get("version"));
             if (version == -1) {
-                version = versionsOf(subject).stream().filter(target -> !target.isDeleted())
-                        .mapToInt(target -> target.name().version()).max().orElse(-1);
+                version =
+                        versionsOf(subject).stream()
+                                .filter(target -> !target.isDeleted())
+                                .mapToInt(target -> target.name().version())
+                                .max()
+                                .orElse(-1);
             }
             references.putIfAbsent(String.valueOf(json.get("name")), new Name(subject, version));
         }
@@ -171,12 +195,14 @@ record RegistryContent(
         versions.keySet().removeIf(name -> isRemoved.test(name.subject()));
         configs.keySet().removeIf(subject -> !subject.isEmpty() && isRemoved.test(subject));
         modes.keySet().removeIf(isRemoved);
-        leftOut.keySet().removeIf(name -> isRemoved.test(name.replaceFirst(" version -?[0-9]+$", "")));
+        leftOut.keySet()
+                .removeIf(name -> isRemoved.test(name.replaceFirst(" version -?[0-9]+$", "")));
     }
 
     /// Includes those that have only settings.
     Set<String> subjects() {
-        return names().filter(name -> !isContext(name)).collect(Collectors.toCollection(TreeSet::new));
+        return names().filter(name -> !isContext(name))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /// Returns the prefixes of the default context, and of those with subjects or settings.
@@ -187,7 +213,10 @@ record RegistryContent(
     }
 
     private Stream<String> names() {
-        return Stream.of(versions.keySet().stream().map(Name::subject), configs.keySet().stream(), modes.keySet().stream())
+        return Stream.of(
+                        versions.keySet().stream().map(Name::subject),
+                        configs.keySet().stream(),
+                        modes.keySet().stream())
                 .flatMap(names -> names);
     }
 
@@ -199,10 +228,12 @@ record RegistryContent(
         return configOf(subject).containsKey("alias");
     }
 
-    /// Removes the settings that Moldau lacks, so that the others of their subjects are still copied.
+    /// Removes the settings that Moldau lacks, so that the others of their subjects are still
+    /// copied.
     void removeUnsupportedSettings() {
         configs.forEach((name, config) -> {
-            var unsupported = config.keySet().stream().filter(each -> !SETTINGS.contains(each)).toList();
+            var unsupported =
+                    config.keySet().stream().filter(each -> !SETTINGS.contains(each)).toList();
             if (!unsupported.isEmpty()) {
                 leftOut.put(
                         name,
@@ -213,10 +244,15 @@ record RegistryContent(
         });
     }
 
-    /// The modes of the default context and of [#ROOT] are not copied, because an operator stops the
-    /// registrations in the source with them.
+    /// The modes of the default context and of [#ROOT] are not copied, because an operator stops
+    /// the registrations in the source with them.
     void putMode(String name, @Nullable Object mode) {
-        modes.compute(name, (_, _) -> mode == null || name.isEmpty() || name.equals(ROOT) ? null : mode.toString());
+        modes.compute(
+                name,
+                (_, _) ->
+                        mode == null || name.isEmpty() || name.equals(ROOT)
+                                ? null
+                                : mode.toString());
     }
 
     Collection<Entry> versionsOf(String subject) {

@@ -1,8 +1,8 @@
 package io.moldau.cli.schemas;
 
-import io.moldau.broker.records.registry.Subjects;
 import io.moldau.broker.records.registry.RegistryTransport;
 import io.moldau.broker.records.registry.SchemaLookupException;
+import io.moldau.broker.records.registry.Subjects;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.cli.schemas.RegistryContent.Entry;
@@ -50,7 +50,11 @@ final class RegistryCopy {
     /// Reads the target.
     ///
     /// @param reusesDeletedIds whether a schema may get the id of one that the target has deleted
-    RegistryCopy(RegistryContent source, RegistryClient target, boolean reusesDeletedIds, ProgressLine progress) {
+    RegistryCopy(
+            RegistryContent source,
+            RegistryClient target,
+            boolean reusesDeletedIds,
+            ProgressLine progress) {
         this.reusesDeletedIds = reusesDeletedIds;
         this.source = source;
         this.target = target;
@@ -70,7 +74,8 @@ final class RegistryCopy {
 
     List<String> problems() {
         return Stream.concat(problems.entrySet().stream(), source.leftOut().entrySet().stream())
-                .map(each -> (each.getKey().isEmpty() ? GLOBAL : each.getKey()) + ": " + each.getValue())
+                .map(each ->
+                        (each.getKey().isEmpty() ? GLOBAL : each.getKey()) + ": " + each.getValue())
                 .toList();
     }
 
@@ -101,15 +106,23 @@ final class RegistryCopy {
             var sameName = before.versions().get(entry.name());
             var excluded =
                     source.referencesOf(entry).values().stream()
-                            .filter(name -> !source.versions().containsKey(name) && !before.versions().containsKey(name))
+                            .filter(name ->
+                                    !source.versions().containsKey(name)
+                                            && !before.versions().containsKey(name))
                             .findFirst();
             if (excluded.isPresent()) {
-                report(entry.name(), "It refers to %s, which is excluded.".formatted(excluded.get()));
+                report(
+                        entry.name(),
+                        "It refers to %s, which is excluded.".formatted(excluded.get()));
             } else if (hasEncryptedMetadata(entry)) {
-                report(entry.name(), "The topic has its sensitive metadata only encrypted. Import with --from.");
+                report(
+                        entry.name(),
+                        "The topic has its sensitive metadata only encrypted. Import with --from.");
             } else if (before.isAlias(entry.name().subject())
                     && (sameName == null || (entry.isDeleted() && !sameName.isDeleted()))) {
-                report(entry.name(), "In the target, its subject is an alias. Remove the alias there first.");
+                report(
+                        entry.name(),
+                        "In the target, its subject is an alias. Remove the alias there first.");
             } else if (!earlier.schema().equals(entry.schema())) {
                 report(
                         entry.name(),
@@ -145,13 +158,18 @@ final class RegistryCopy {
         int done = 0;
         for (var entry : missing) {
             progress.show(
-                    "Checking %s %s of %s versions".formatted(ProgressLine.bar(done, missing.size()), done++, missing.size()));
+                    "Checking %s %s of %s versions"
+                            .formatted(
+                                    ProgressLine.bar(done, missing.size()),
+                                    done++,
+                                    missing.size()));
             check.checkVersion(entry, reusesDeletedIds);
             added.merge(entry.name().subject(), 1, Integer::sum);
             chars += entry.schema().toString().length();
         }
         progress.clear();
-        var deleting = deletions().stream().map(each -> each.name().subject()).collect(Collectors.toSet());
+        var deleting =
+                deletions().stream().map(each -> each.name().subject()).collect(Collectors.toSet());
         var changed = new TreeSet<>(added.keySet());
         changed.addAll(settings.configs.keySet());
         changed.addAll(deleting);
@@ -159,7 +177,11 @@ final class RegistryCopy {
                 .filter(name -> !Objects.equals(wantedMode(name), before.modes().get(name)))
                 .forEach(changed::add);
         for (var name : changed) {
-            check.checkSubject(name, settings.configs.getOrDefault(name, Map.of()), added.getOrDefault(name, 0), deleting.contains(name));
+            check.checkSubject(
+                    name,
+                    settings.configs.getOrDefault(name, Map.of()),
+                    added.getOrDefault(name, 0),
+                    deleting.contains(name));
         }
         var contexts = new TreeSet<>(source.contexts());
         contexts.removeAll(before.contexts());
@@ -216,7 +238,9 @@ final class RegistryCopy {
                                                 RegistryClient.segment(subject),
                                                 reusesDeletedIds ? "?force=true" : ""),
                                 entry.registration()));
-                if (isChecked && entry.isDeleted() && !problems.containsKey(entry.name().toString())) {
+                if (isChecked
+                        && entry.isDeleted()
+                        && !problems.containsKey(entry.name().toString())) {
                     delete(entry); // Later, a version that refers to it would prevent that.
                 }
             }
@@ -225,7 +249,8 @@ final class RegistryCopy {
                     delete(entry);
                 }
             }
-            settings.configs.forEach((name, config) -> change(name, "PUT", name.isEmpty() ? "config" : "config/%s", config));
+            settings.configs.forEach((name, config) ->
+                    change(name, "PUT", name.isEmpty() ? "config" : "config/%s", config));
             notices.addAll(settings.notices);
         } finally {
             progress.clear();
@@ -241,7 +266,12 @@ final class RegistryCopy {
         if (isToMoldau) {
             var _ = target.send("PUT", path, Map.of("maxId", maxId));
         } else if (!reserves(target, path, maxId)) {
-            int lastId = source.versions().values().stream().filter(each -> Subjects.context(each.name().subject()).equals(context)).mapToInt(Entry::id).max().orElse(0);
+            int lastId =
+                    source.versions().values().stream()
+                            .filter(each -> Subjects.context(each.name().subject()).equals(context))
+                            .mapToInt(Entry::id)
+                            .max()
+                            .orElse(0);
             if (lastId < maxId) {
                 notices.add(
                         "The source has assigned ids up to %s, and the target cannot reserve them. It may assign those that were not copied again."
@@ -257,8 +287,7 @@ final class RegistryCopy {
 
     private static boolean reserves(RegistryClient registry, String path, int maxId) {
         try {
-            return registry.request("PUT", path, Map.of("maxId", maxId)).errorCode()
-                    == 0;
+            return registry.request("PUT", path, Map.of("maxId", maxId)).errorCode() == 0;
         } catch (SchemaLookupException _) {
             return false;
         }
@@ -276,12 +305,14 @@ final class RegistryCopy {
 
     /// A failure shows in the final check.
     private void delete(Entry entry) {
-            var _ =
-                    target.request(
-                            "DELETE",
-                            "subjects/%s/versions/%s"
-                                    .formatted(RegistryClient.segment(entry.name().subject()), entry.name().version()),
-                            null);
+        var _ =
+                target.request(
+                        "DELETE",
+                        "subjects/%s/versions/%s"
+                                .formatted(
+                                        RegistryClient.segment(entry.name().subject()),
+                                        entry.name().version()),
+                        null);
     }
 
     private @Nullable String wantedMode(String name) {

@@ -2,11 +2,11 @@ package io.moldau.cli.schemas;
 
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.SchemaLookupException;
-import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.broker.records.registry.Subjects;
 import io.moldau.broker.records.registry.UnknownRouteException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.cli.schemas.RegistryContent.Entry;
 import io.moldau.cli.schemas.RegistryContent.Name;
 import java.util.ArrayList;
@@ -54,19 +54,25 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
         var subjects = subjects();
         var content = new RegistryContent();
         try {
-            listSchemas("aliases=true&latestOnly=true&deleted=true", ":*:", json -> {
-                if (json.get("aliases") instanceof List<?> aliases) {
-                    aliases.forEach(alias -> subjects.add(String.valueOf(alias)));
-                }
-            });
+            listSchemas(
+                    "aliases=true&latestOnly=true&deleted=true",
+                    ":*:",
+                    json -> {
+                        if (json.get("aliases") instanceof List<?> aliases) {
+                            aliases.forEach(alias -> subjects.add(String.valueOf(alias)));
+                        }
+                    });
         } catch (RegistryUnavailableException unavailable) {
-            content.leftOut().put("The aliases", "They could not be listed. " + unavailable.getMessage());
+            content.leftOut()
+                    .put("The aliases", "They could not be listed. " + unavailable.getMessage());
         } catch (SchemaLookupException _) {
             // A registry without this route has no aliases.
         }
         var contexts = new ArrayList<String>();
         if (tolerating("contexts").orElse(null) instanceof List<?> names) {
-            names.stream().filter(name -> !".".equals(name) && !":.:".equals(name)).forEach(name -> contexts.add(":" + name + ":"));
+            names.stream()
+                    .filter(name -> !".".equals(name) && !":.:".equals(name))
+                    .forEach(name -> contexts.add(":" + name + ":"));
         }
         return read(subjects, contexts, content);
     }
@@ -75,7 +81,8 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
         return read(subjects, contexts, new RegistryContent());
     }
 
-    private RegistryContent read(Collection<String> subjects, Collection<String> contexts, RegistryContent content) {
+    private RegistryContent read(
+            Collection<String> subjects, Collection<String> contexts, RegistryContent content) {
         int done = 0;
         for (var subject : subjects) {
             progress.show(
@@ -86,7 +93,8 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
                                     subjects.size()));
             var segment = RegistryClient.segment(subject);
             optional("config/" + segment).ifPresent(json -> content.putConfig(subject, json));
-            optional("mode/" + segment).ifPresent(json -> content.putMode(subject, json.get("mode")));
+            optional("mode/" + segment)
+                    .ifPresent(json -> content.putMode(subject, json.get("mode")));
             if (content.isAlias(subject)) {
                 readBehindAlias(subject, content);
             } else {
@@ -119,9 +127,16 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
         for (var any : content.versions().values()) {
             var subject = any.name().subject();
             if (!content.isAlias(subject) && asked.add(Subjects.context(subject))) {
-                optional("schemas/ids/%s?fetchMaxId=true&subject=%s".formatted(any.id(), RegistryClient.segment(subject)))
+                optional(
+                                "schemas/ids/%s?fetchMaxId=true&subject=%s"
+                                        .formatted(any.id(), RegistryClient.segment(subject)))
                         .map(json -> json.get("maxId"))
-                        .ifPresent(id -> content.maxIds().merge(Subjects.context(subject), RegistryClient.number(id), Math::max));
+                        .ifPresent(id ->
+                                content.maxIds()
+                                        .merge(
+                                                Subjects.context(subject),
+                                                RegistryClient.number(id),
+                                                Math::max));
             }
         }
     }
@@ -129,12 +144,16 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
     /// A subject may have had versions before it became an alias. Only this route shows them.
     private void readBehindAlias(String subject, RegistryContent content) {
         for (boolean withDeleted : List.of(true, false)) {
-            listSchemas("deleted=" + withDeleted, subject, json -> {
-                if (subject.equals(json.get("subject"))) {
-                    var name = new Name(subject, RegistryClient.number(json.get("version")));
-                    content.put(Entry.of(name, json, guidOf(json), withDeleted));
-                }
-            });
+            listSchemas(
+                    "deleted=" + withDeleted,
+                    subject,
+                    json -> {
+                        if (subject.equals(json.get("subject"))) {
+                            var name =
+                                    new Name(subject, RegistryClient.number(json.get("version")));
+                            content.put(Entry.of(name, json, guidOf(json), withDeleted));
+                        }
+                    });
         }
     }
 
@@ -144,9 +163,23 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
         for (int offset = 0, known = -1, limit = SCHEMAS_PAGE_SIZE; seen.size() > known; ) {
             List<?> page;
             try {
-                page = client.transport().get(
-                        "schemas?%s&subjectPrefix=%s&offset=%s&limit=%s".formatted(query, RegistryClient.segment(prefix), offset, limit),
-                        System.nanoTime() + ListenerRegistry.TIMEOUT.toNanos()).orElse(null) instanceof List<?> list ? list : List.of();
+                page =
+                        client.transport()
+                                                .get(
+                                                        "schemas?%s&subjectPrefix=%s&offset=%s&limit=%s"
+                                                                .formatted(
+                                                                        query,
+                                                                        RegistryClient.segment(
+                                                                                prefix),
+                                                                        offset,
+                                                                        limit),
+                                                        System.nanoTime()
+                                                                + ListenerRegistry.TIMEOUT
+                                                                        .toNanos())
+                                                .orElse(null)
+                                        instanceof List<?> list
+                                ? list
+                                : List.of();
             } catch (SchemaLookupException maybeTooLarge) {
                 if (limit == 1) {
                     throw maybeTooLarge;
@@ -156,7 +189,8 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
             }
             known = seen.size();
             for (var each : page) {
-                if (each instanceof Map<?, ?> json && seen.add(json.get("version") + " " + json.get("subject"))) {
+                if (each instanceof Map<?, ?> json
+                        && seen.add(json.get("version") + " " + json.get("subject"))) {
                     action.accept(json);
                 }
             }
@@ -206,12 +240,7 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
                         .forEach(json::putIfAbsent);
             }
             var name = new Name(subject, RegistryClient.number(number));
-            content.put(
-                    Entry.of(
-                            name,
-                            json,
-                            guidOf(json),
-                            !live.contains(number)));
+            content.put(Entry.of(name, json, guidOf(json), !live.contains(number)));
         }
     }
 

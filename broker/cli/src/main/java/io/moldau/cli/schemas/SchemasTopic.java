@@ -108,16 +108,22 @@ final class SchemasTopic {
                         .forEach(each -> content.put(each.deleted()));
             }
             case "CLEAR_SUBJECT" ->
-                    (RegistryContent.isContext(subject) ? content.versions().values() : content.versionsOf(subject))
+                    (RegistryContent.isContext(subject)
+                                    ? content.versions().values()
+                                    : content.versionsOf(subject))
                             .removeIf(each ->
                                     value != null
                                             && each.isDeleted()
-                                            && (subject.equals(RegistryContent.ROOT) || each.name().subject().startsWith(subject)));
+                                            && (subject.equals(RegistryContent.ROOT)
+                                                    || each.name().subject().startsWith(subject)));
             case "ASSOC" ->
                     content.leftOut()
                             .compute(
                                     "The association of " + subject,
-                                    (_, _) -> value == null ? null : "An import does not copy associations.");
+                                    (_, _) ->
+                                            value == null
+                                                    ? null
+                                                    : "An import does not copy associations.");
             case "NOOP", "CONTEXT" -> {} // A context exists once it has a version.
             case String other ->
                     throw new CodecException(

@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 
 /// The configurations and modes that a copy gives the target.
 ///
-/// The settings of a context are copied unless the target has other subjects there, which they would
-/// affect. The copied subjects then get its configuration as their own.
+/// The settings of a context are copied unless the target has other subjects there, which they
+/// would affect. The copied subjects then get its configuration as their own.
 @NullMarked
 final class SettingsPlan {
     /// What a subject or a context with a configuration still inherits.
@@ -42,7 +42,8 @@ final class SettingsPlan {
                         .collect(Collectors.toSet());
         var contexts = source.contexts();
         // With one context, the target needs to know of none.
-        var fromRoot = plan(RegistryContent.ROOT, Map.of(), shared.isEmpty() && contexts.size() > 1);
+        var fromRoot =
+                plan(RegistryContent.ROOT, Map.of(), shared.isEmpty() && contexts.size() > 1);
         var fromContext = new HashMap<String, Map<String, Object>>();
         for (var context : contexts) {
             fromContext.put(context, plan(context, fromRoot, !shared.contains(context)));
@@ -52,15 +53,24 @@ final class SettingsPlan {
             if (!shared.contains(context)) {
                 withModes.add(context);
             } else {
-                notices.add("The mode of %s is not copied, because the target has other subjects there.".formatted(context));
+                notices.add(
+                        "The mode of %s is not copied, because the target has other subjects there."
+                                .formatted(context));
             }
         }
         for (var subject : subjects) {
-            var _ = plan(subject, fromContext.getOrDefault(Subjects.context(subject), Map.of()), true);
-            if (!configs.containsKey(subject) && source.configOf(subject).isEmpty()
+            var _ =
+                    plan(
+                            subject,
+                            fromContext.getOrDefault(Subjects.context(subject), Map.of()),
+                            true);
+            if (!configs.containsKey(subject)
+                    && source.configOf(subject).isEmpty()
                     && fromContext.getOrDefault(Subjects.context(subject), Map.of()).isEmpty()
                     && target.configs().containsKey(subject)) {
-                notices.add("%s keeps a configuration that it has only in the target.".formatted(subject));
+                notices.add(
+                        "%s keeps a configuration that it has only in the target."
+                                .formatted(subject));
             }
         }
         withModes.addAll(0, subjects);
@@ -77,7 +87,9 @@ final class SettingsPlan {
         boolean isOutdated = name.isEmpty() && configs.containsKey(RegistryContent.ROOT);
         boolean isThere =
                 isOutdated
-                        ? config.equals(configs.get(RegistryContent.ROOT)) && target.configOf(name).equals(target.configOf(RegistryContent.ROOT))
+                        ? config.equals(configs.get(RegistryContent.ROOT))
+                                && target.configOf(name)
+                                        .equals(target.configOf(RegistryContent.ROOT))
                         : target.configOf(name).entrySet().containsAll(config.entrySet());
         if (isThere || config.isEmpty()) {
             return Map.of();
@@ -91,7 +103,9 @@ final class SettingsPlan {
     /// Returns the fields of a planned configuration that the target has not stored.
     List<String> lostFields(String name, RegistryContent after) {
         return configs.getOrDefault(name, Map.of()).entrySet().stream()
-                .filter(each -> !INHERITED.contains(each.getKey()) && !each.getValue().equals(after.configOf(name).get(each.getKey())))
+                .filter(each ->
+                        !INHERITED.contains(each.getKey())
+                                && !each.getValue().equals(after.configOf(name).get(each.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param report takes a version or a subject, and its problem
 @NullMarked
-record TargetCheck(RegistryContent source, RegistryClient target, BiConsumer<Object, String> report) {
+record TargetCheck(
+        RegistryContent source, RegistryClient target, BiConsumer<Object, String> report) {
     /// Returns false if the target cannot tell.
     boolean isOffered() {
         try {
@@ -36,12 +37,19 @@ record TargetCheck(RegistryContent source, RegistryClient target, BiConsumer<Obj
     void checkSubject(String name, Map<String, Object> config, int added, boolean deletes) {
         check(
                 name,
-                "import-check/%s?added=%s&deletes=%s".formatted(RegistryClient.segment(name.isEmpty() ? ":.:" : name), added, deletes),
+                "import-check/%s?added=%s&deletes=%s"
+                        .formatted(
+                                RegistryClient.segment(name.isEmpty() ? ":.:" : name),
+                                added,
+                                deletes),
                 config);
     }
 
     void checkVersion(Entry entry, boolean reusesDeletedIds) {
-        var path = "import-check/%s/versions?force=%s".formatted(RegistryClient.segment(entry.name().subject()), reusesDeletedIds);
+        var path =
+                "import-check/%s/versions?force=%s"
+                        .formatted(
+                                RegistryClient.segment(entry.name().subject()), reusesDeletedIds);
         var body = entry.registration();
         if (problemOf(path, body) != null) {
             // Without its references, the target may take the schema for another than it has had.
@@ -53,13 +61,14 @@ record TargetCheck(RegistryContent source, RegistryClient target, BiConsumer<Obj
     }
 
     private void addReferenced(Entry entry, Set<String> visited, Map<String, Object> texts) {
-        source.referencesOf(entry).forEach((name, version) -> {
-            var referenced = source.versions().get(version);
-            if (referenced != null && visited.add(name)) {
-                addReferenced(referenced, visited, texts);
-                texts.put(name, referenced.schema().getOrDefault("schema", ""));
-            }
-        });
+        source.referencesOf(entry)
+                .forEach((name, version) -> {
+                    var referenced = source.versions().get(version);
+                    if (referenced != null && visited.add(name)) {
+                        addReferenced(referenced, visited, texts);
+                        texts.put(name, referenced.schema().getOrDefault("schema", ""));
+                    }
+                });
     }
 
     private void check(Object name, String path, Map<String, ?> body) {

@@ -114,9 +114,11 @@ class BackupSchemasTest {
             node.restore(null, new NoProgress());
 
             var registry = RegistryTestClient.of(node);
-            assertThat(registry.send("GET /schemas?subjectPrefix=:*:&aliases=true")).isEqualTo(backedUp);
+            assertThat(registry.send("GET /schemas?subjectPrefix=:*:&aliases=true"))
+                    .isEqualTo(backedUp);
             assertThat(registry.send("GET /config")).contains("FULL");
-            assertThat(registry.add(":.emptied:a", "'int'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
+            assertThat(registry.add(":.emptied:a", "'int'", ""))
+                    .isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
             assertThat(run(node, "consume orders -e --value-format auto").assertSuccess())
                     .contains("[{\"count\":7}]");
             return registry.add("new", "'int'", "");
@@ -146,8 +148,10 @@ class BackupSchemasTest {
                                 .configs(new ConfigResource(ConfigResource.Type.TOPIC, "copy")))
                 .containsEntry("confluent.value.schema.validation", "true")
                 .doesNotContainKey("schema.validation.mode");
-        assertThat(registry.send("GET /subjects")).isEqualTo("[':.dev:keys','copy-value','own','shop.Order']");
-        assertThat(registry.send("GET /subjects/:.dev:copy-key/versions/1")).contains("'id':1", "'k':'v'");
+        assertThat(registry.send("GET /subjects"))
+                .isEqualTo("[':.dev:keys','copy-value','own','shop.Order']");
+        assertThat(registry.send("GET /subjects/:.dev:copy-key/versions/1"))
+                .contains("'id':1", "'k':'v'");
         assertThat(registry.add("new", "'long'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
     }
 

@@ -124,10 +124,14 @@ class SchemasCommandTest {
         source.send("PUT /mode/:.dev:", "{'mode':'IMPORT'}");
         source.add(":.dev:part", record("part"), ",'id':2,'metadata':{'properties':{'k':''}}");
         source.send("DELETE /subjects/:.dev:part");
-        source.add(":.dev:whole", "['Order']",
+        source.add(
+                ":.dev:whole",
+                "['Order']",
                 ",'id':3,'references':[{'name':'Order','subject':'part','version':1}],'ruleSet':{'domainRules':[{'name':'r','type':'CEL'}]}");
         source.add(":.dev:unparsed", "message {", ",'id':4,'schemaType':'PROTOBUF'");
-        source.send("PUT /config/:.dev:", "{'defaultMetadata':{'tags':{'a':['PII']}},'validateNewSchemas':false}");
+        source.send(
+                "PUT /config/:.dev:",
+                "{'defaultMetadata':{'tags':{'a':['PII']}},'validateNewSchemas':false}");
         source.send("PUT /mode/:.dev:", "{'mode':'READONLY'}");
         source.add("renamed", "'long'", "");
         source.add(":.other:renamed", "'string'", ",'metadata':{}");
@@ -280,7 +284,10 @@ class SchemasCommandTest {
                 body("'float'", ",'id':10,'metadata':{'tags':{},'properties':{'k':'v'}}"),
                 "{'keytype':'SCHEMA','subject':'dangling','version':1}",
                 body("['X']", ",'id':13,'references':[{'name':'X','subject':'gone','version':1}]"));
-        assertFails(run("schemas import --from-topic _schemas"), "dangling version 1: It refers to gone version 1", "The rest was copied");
+        assertFails(
+                run("schemas import --from-topic _schemas"),
+                "dangling version 1: It refers to gone version 1",
+                "The rest was copied");
         assertThat(target.send("GET /schemas/ids/10?subject=d")).contains("float", "'k':'v'");
         target.send("DELETE /subjects/b?permanent=true");
         produceSchemasTopic(

@@ -179,8 +179,10 @@ public record SchemaReader(SchemaStore store, Access access) {
         var matching =
                 registry.subjects().values().stream()
                         .filter(each ->
-                                (withSettings ? !Contexts.isContext(each.name()) : !each.versions().isEmpty())
- && SubjectNames.matches(each.name(), prefix))
+                                (withSettings
+                                                ? !Contexts.isContext(each.name())
+                                                : !each.versions().isEmpty())
+                                        && SubjectNames.matches(each.name(), prefix))
                         .toList();
         return access.describable(matching, SubjectImage::name).stream()
                 .sorted(Comparator.comparing(SubjectImage::name))

@@ -133,7 +133,7 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
         return ParsedSchema.fingerprintOf(JsonTrees.sorted(tree).toString());
     }
 
-    /// Returns false if the other text declares a record with another name or other fields.
+    /// Returns false if the other text has other types or fields, by their names.
     public boolean mayEqual(String text, Deadline deadline) {
         return deadline.scoped(() -> {
             deadline.step(text.length() / 16);
@@ -144,21 +144,7 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
             } catch (InvalidSchemaException _) {
                 return false;
             }
-            if (!AvroSpelling.isRecord(other)) {
-                return true;
-            }
-            var name = other.path("name").asText();
-            return schema.getType() == Schema.Type.RECORD
-                    && schema.getName().equals(name.substring(name.lastIndexOf('.') + 1))
-                    && schema.getFields().size() == other.path("fields").size()
-                    && schema.getFields().stream()
-                            .allMatch(field ->
-                                    field.name()
-                                            .equals(
-                                                    other.path("fields")
-                                                            .path(field.pos())
-                                                            .path("name")
-                                                            .asText()));
+            return AvroSpelling.hasOutline(schema, other);
         });
     }
 
