@@ -58,9 +58,9 @@ public interface ParsedSchema {
         return canonicalText();
     }
 
-    /// Returns the text to store if the schema is new. Its canonical text is that of this schema.
-    default String storedText(ClientLibrary client) {
-        return canonicalText();
+    /// Returns the text to store if the schema is new. It is a spelling of [#textOfClient].
+    default String storedText(ClientLibrary client, boolean normalizes) {
+        return textOfClient(client, normalizes);
     }
 
     /// Returns the schema in a `format` of Confluent's API, or empty if this type lacks it.

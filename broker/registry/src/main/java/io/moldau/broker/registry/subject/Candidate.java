@@ -69,33 +69,38 @@ record Candidate(
         references.forEach(each -> checkText(each.name()));
         var type = request.type();
         var sameId = request.id() == null ? null : registry.schema(context, request.id());
+        ParsedSchema sent;
         ParsedSchema parsed;
         try {
-            parsed = parse(request, parser);
+            sent = parser.apply(request.text());
+            parsed = forClient(sent, request, parser);
         } catch (InvalidSchemaException | CheckLimitException | RegistryException invalid) {
             var digest = Digests.of("unparsed " + type + request.text(), references);
             var schema = stored(context, type, request.text(), references, digest, digest);
             return new Candidate(orStored(schema, sameId), null, invalid);
         }
         // An imported schema keeps its text, from which other registries derive its GUID.
-        boolean keepsText =
-                request.id() != null
-                        && (type != SchemaType.PROTOBUF || request.text().contains(";"));
+        var text =
+                request.id() == null
+                        ? sent.storedText(request.client(), request.normalizes())
+                        : type != SchemaType.PROTOBUF || request.text().contains(";")
+                                ? request.text()
+                                : sent.canonicalText();
         var byName = references.stream().sorted(Comparator.comparing(Reference::name)).toList();
         var schema =
                 stored(
                         context,
                         type,
-                        keepsText ? request.text() : parsed.storedText(request.client()),
+                        text,
                         references,
                         Digests.of(type + parsed.canonicalText(), references),
                         Digests.of(type + parsed.normalizedText(), byName));
         return new Candidate(orStored(schema, sameId), parsed, null);
     }
 
-    private static ParsedSchema parse(
-            SchemaRequest request, Function<String, ParsedSchema> parser) {
-        var parsed = parser.apply(request.text());
+    private static ParsedSchema forClient(
+            ParsedSchema sent, SchemaRequest request, Function<String, ParsedSchema> parser) {
+        var parsed = sent;
         if (request.id() == null) {
             var text = parsed.textOfClient(request.client(), request.normalizes());
             parsed = text.equals(parsed.canonicalText()) ? parsed : parser.apply(text);

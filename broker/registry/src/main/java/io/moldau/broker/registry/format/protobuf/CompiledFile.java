@@ -9,18 +9,17 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @param extensions the custom options that the file can use
 /// @param declaredImports the linker has added any further ones
-/// @param keepsText whether it has a group, or, without an edition, an option that no import
-///   defines
+/// @param hasAllOptions whether an import defines each custom option
 @NullMarked
 record CompiledFile(
         FileDescriptor file,
         ExtensionRegistry extensions,
         int declaredImports,
         boolean hasComments,
-        boolean keepsText) {
+        boolean hasGroups,
+        boolean hasAllOptions) {
     String print(Style style) {
         // The memory for the values of options was counted when they were set.
-        return new ProtoPrinter(new ProtoOptionPrinter(extensions, _ -> {}), style)
-                .print(file, declaredImports);
+        return new ProtoPrinter(extensions, _ -> {}, style).print(file, declaredImports);
     }
 }

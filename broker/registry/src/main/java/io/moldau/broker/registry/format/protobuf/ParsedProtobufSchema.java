@@ -35,6 +35,9 @@ import org.jspecify.annotations.NullMarked;
 public final class ParsedProtobufSchema implements ParsedSchema {
     private static final Pattern WORD = Pattern.compile("\\w++");
 
+    /// The limit of a request, which must be able to send a stored text back.
+    private static final int STORED_CHARS_MAX = 1 << 20;
+
     private enum Form {
         TEXT,
         DESCRIPTOR,
@@ -48,6 +51,9 @@ public final class ParsedProtobufSchema implements ParsedSchema {
     private final String text;
     private final String printed;
     private final boolean isVerbatim;
+
+    /// Whether every client reads a printed text like the original one.
+    private final boolean isPrintable;
 
     private ParsedProtobufSchema(ProtoCompiler compiler, String source)
             throws DescriptorValidationException {
@@ -64,7 +70,8 @@ public final class ParsedProtobufSchema implements ParsedSchema {
         }
         compiled = compiler.compile(text);
         printed = compiler.printCanonical(compiled);
-        isVerbatim = compiled.keepsText() || (text.contains("\\") && !compiler.isStable(printed));
+        isPrintable = !compiled.hasGroups() && (!text.contains("\\") || compiler.isStable(printed));
+        isVerbatim = !isPrintable || (!compiled.hasAllOptions() && !file().toProto().hasEdition());
     }
 
     @SuppressWarnings("CatchingUnchecked") // The parser has no exception of its own.
@@ -158,15 +165,29 @@ public final class ParsedProtobufSchema implements ParsedSchema {
                 || types.stream().anyMatch(type -> hasMessageAfterMap(type.getNestedTypes()));
     }
 
-    /// The Java client sends the canonical text of Confluent's registry, and expects to read it.
+    /// The Java client expects the text that Confluent's registry stores, from which it also
+    /// derives the GUID: the one that the client has sent, or its normalized form.
     @Override
-    public String storedText(ClientLibrary client) {
-        return client == ClientLibrary.JAVA
-                        && form == Form.TEXT
-                        && !compiled.hasComments()
-                        && !file().toProto().hasEdition()
-                ? text
-                : canonicalText();
+    public String storedText(ClientLibrary client, boolean normalizes) {
+        if (client != ClientLibrary.JAVA || form != Form.TEXT || file().toProto().hasEdition()) {
+            return textOfClient(client, normalizes);
+        }
+        if (!normalizes) {
+            return compiled.hasComments() ? canonicalText() : text;
+        }
+        var normalized = isPrintable ? confluentText() : "";
+        // A file without declarations has no such text.
+        return ProtoLinker.isText(normalized) ? normalized : textOfClient(client, true);
+    }
+
+    /// Returns an empty text if the layout, with a line for each value of an option, is too long.
+    private String confluentText() {
+        try {
+            var normalized = compiled.print(Style.CONFLUENT);
+            return normalized.length() <= STORED_CHARS_MAX ? normalized : "";
+        } catch (InvalidSchemaException _) {
+            return "";
+        }
     }
 
     @Override

@@ -87,7 +87,8 @@ final class ProtoCompiler {
                 ProtoExtensions.of(file, limits).registry(),
                 declared.getDependencyCount(),
                 source.hasComments(),
-                source.hasGroups() || (!options.hasAll() && !declared.hasEdition()));
+                source.hasGroups(),
+                options.hasAll());
     }
 
     String printCanonical(CompiledFile file) {
@@ -98,9 +99,14 @@ final class ProtoCompiler {
     }
 
     /// Returns whether a canonical text is printed as itself.
-    boolean isStable(String printed) throws DescriptorValidationException {
+    boolean isStable(String printed) {
         long held = limits.held();
-        boolean isStable = printCanonical(compile(printed)).equals(printed);
+        boolean isStable;
+        try {
+            isStable = printCanonical(compile(printed)).equals(printed);
+        } catch (DescriptorValidationException | IllegalStateException _) {
+            isStable = false;
+        }
         limits.releaseTo(held);
         return isStable;
     }
@@ -158,10 +164,7 @@ final class ProtoCompiler {
         var file = linker.link(proto.toBuilder().setName(ROOT).build());
         var extensions = ProtoExtensions.of(file, limits);
         var text =
-                new ProtoPrinter(
-                                new ProtoOptionPrinter(
-                                        extensions.registry(), extensions::beforeParse),
-                                Style.CANONICAL)
+                new ProtoPrinter(extensions.registry(), extensions::beforeParse, Style.CANONICAL)
                         .print(file, proto.getDependencyCount());
         limits.releaseTo(held);
         return new Described(proto.getName(), text);

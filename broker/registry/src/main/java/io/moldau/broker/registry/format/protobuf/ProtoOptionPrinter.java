@@ -9,9 +9,11 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// Prints the options of one file as `name = value`, in the order of their numbers. As in
@@ -20,10 +22,13 @@ import org.jspecify.annotations.NullMarked;
 final class ProtoOptionPrinter {
     private final ExtensionRegistry extensions;
     private final IntConsumer beforeParse;
+    private final boolean isConfluent;
     private long chars;
 
     /// @param beforeParse gets the size of the options of each declaration, in bytes
-    ProtoOptionPrinter(ExtensionRegistry extensions, IntConsumer beforeParse) {
+    /// @param isConfluent whether values are laid out as Confluent's registry normalizes them
+    ProtoOptionPrinter(ExtensionRegistry extensions, IntConsumer beforeParse, boolean isConfluent) {
+        this.isConfluent = isConfluent;
         this.extensions = extensions;
         this.beforeParse = beforeParse;
     }
@@ -45,7 +50,12 @@ final class ProtoOptionPrinter {
                     var name =
                             field.isExtension() ? "(" + field.getFullName() + ")" : field.getName();
                     for (var each : value instanceof List<?> list ? list : List.of(value)) {
-                        lines.add(counted(name) + " = " + valueOf(field, each));
+                        lines.add(
+                                counted(name)
+                                        + " = "
+                                        + (isConfluent
+                                                ? linesOf(field, each, "")
+                                                : valueOf(field, each)));
                     }
                 });
         lines.addAll(RawOptions.of(parsed));
@@ -55,7 +65,7 @@ final class ProtoOptionPrinter {
     /// One byte of a descriptor can stand for a long name.
     private String counted(String text) {
         chars += text.length();
-        ProtoPrinter.checkLength(chars);
+        ProtoWriter.checkLength(chars);
         return text;
     }
 
@@ -81,6 +91,39 @@ final class ProtoOptionPrinter {
                             .collect(Collectors.joining(", ", "{", "}"));
             default -> value.toString().replace("Infinity", "inf").replace("NaN", "nan");
         };
+    }
+
+    private String linesOf(FieldDescriptor field, Object value, String indent) {
+        var inner = indent + "  ";
+        return switch (value) {
+            case List<?> values when values.size() == 1 ->
+                    linesOf(field, values.getFirst(), indent);
+            case List<?> values ->
+                    block(
+                            "[",
+                            values.stream().map(each -> linesOf(field, each, inner)),
+                            indent,
+                            "]");
+            case Message message ->
+                    block(
+                            "{",
+                            message.getAllFields().entrySet().stream()
+                                    .sorted(Comparator.comparing(each -> nameOf(each.getKey())))
+                                    .map(each ->
+                                            counted(nameOf(each.getKey()))
+                                                    + ": "
+                                                    + linesOf(
+                                                            each.getKey(), each.getValue(), inner)),
+                            indent,
+                            "}");
+            case Number number -> valueOf(field, number).replaceFirst("(?<!-0)\\.0$", "");
+            default -> valueOf(field, value);
+        };
+    }
+
+    private String block(String start, Stream<String> items, String indent, String end) {
+        return items.map(each -> counted("\n  " + indent) + each)
+                .collect(Collectors.joining(",", start, counted("\n" + indent) + end));
     }
 
     private static boolean isUnsigned(FieldDescriptor field) {

@@ -11,17 +11,20 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.ExtensionRegistry;
 import com.google.protobuf.Message;
 import io.moldau.broker.records.schema.ProtoEditions;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,14 +38,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ProtoPrinter {
     private static final int FIELD_NUMBER_MAX = (1 << 29) - 1;
-    private static final int CHARS_MAX = 4 << 20;
     private static final Pattern UNDERSCORES = Pattern.compile("_+(.?)");
+    private static final Pattern NOT_NAME = Pattern.compile("[() ]");
     private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_]\\w*");
 
     private final ProtoOptionPrinter options;
     private final Style style;
-    private final StringBuilder out = new StringBuilder();
-    private String indent = "";
+    private final ProtoWriter out;
     private boolean isProto3;
 
     /// Whether the keywords of the editions are printed.
@@ -61,16 +63,29 @@ final class ProtoPrinter {
         /// Gives no index to the type of a map: it is printed as a map, or after the other types.
         MAPS_LAST,
 
+        /// Like `MAPS_LAST`, and sorted and laid out as Confluent's registry normalizes a file.
+        CONFLUENT,
+
         /// Prints a file with an edition as proto2, and the keywords of the editions as options.
         PROTO2,
 
         /// Omits extensions, and all custom options but Confluent's.
-        WITHOUT_EXTENSIONS
+        WITHOUT_EXTENSIONS;
+
+        boolean hasMapsLast() {
+            return this == MAPS_LAST || this == CONFLUENT;
+        }
+
+        boolean sortsAll() {
+            return this == COMPARABLE || this == CONFLUENT;
+        }
     }
 
-    ProtoPrinter(ProtoOptionPrinter options, Style style) {
-        this.options = options;
+    /// @param beforeOptions gets the size of the options of each declaration before they are parsed
+    ProtoPrinter(ExtensionRegistry extensions, IntConsumer beforeOptions, Style style) {
+        this.options = new ProtoOptionPrinter(extensions, beforeOptions, style == Style.CONFLUENT);
         this.style = style;
+        this.out = new ProtoWriter(style == Style.CONFLUENT);
     }
 
     /// Returns the name of the type that the compiler generates for a map field.
@@ -104,9 +119,14 @@ final class ProtoPrinter {
                                         ProtoEditions.EDITION,
                                         ProtoEditions.nameOf(proto.getEdition()))
                         : "";
-        line(isEdition ? edition : "syntax = \"%s\";".formatted(isProto3 ? "proto3" : "proto2"));
+        if (isProto3 || style != Style.CONFLUENT) {
+            out.line(
+                    isEdition
+                            ? edition
+                            : "syntax = \"%s\";".formatted(isProto3 ? "proto3" : "proto2"));
+        }
         if (!file.getPackage().isEmpty()) {
-            line("package %s;".formatted(file.getPackage()));
+            out.line("package %s;".formatted(file.getPackage()));
         }
         var imports = new ArrayList<String>();
         for (int i = 0; i < importCount; i++) {
@@ -122,31 +142,33 @@ final class ProtoPrinter {
         imports.sort(
                 Comparator.comparing((String each) -> each.startsWith("import public"))
                         .thenComparing(each -> each.startsWith("import weak")));
-        section(
+        out.section(
                 ordered(
-                        style == Style.COMPARABLE ? imports.stream().distinct().toList() : imports,
+                        style.sortsAll() ? imports.stream().distinct().toList() : imports,
                         Comparator.naturalOrder()),
-                this::line);
+                out::line);
         if (proto.hasEdition() && !isEdition) {
-            section(List.of("option " + edition), this::line);
+            out.section(List.of("option " + edition), out::line);
         }
         optionLines(proto.getOptions());
         types(file.getMessageTypes(), file.getEnumTypes());
         extensions(file.getExtensions());
-        section(file.getServices(), this::service);
-        return out.toString();
+        out.section(file.getServices(), this::service);
+        return out.text();
     }
 
     private void types(List<Descriptor> messages, List<EnumDescriptor> enums) {
         var all = new ArrayList<Runnable>();
         messages.stream()
                 .sorted(
-                        Comparator.comparing(type ->
-                                style == Style.MAPS_LAST && type.getOptions().getMapEntry()))
+                        Comparator.comparing(
+                                type -> style.hasMapsLast() && type.getOptions().getMapEntry()))
                 .forEach(type -> all.add(() -> message(type)));
-        ordered(enums, Comparator.comparing(EnumDescriptor::getName))
+        (style == Style.CONFLUENT
+                        ? enums
+                        : ordered(enums, Comparator.comparing(EnumDescriptor::getName)))
                 .forEach(type -> all.add(() -> enumeration(type)));
-        section(all, Runnable::run);
+        out.section(all, Runnable::run);
     }
 
     private void message(Descriptor type) {
@@ -158,30 +180,38 @@ final class ProtoPrinter {
                 .forEach(each -> reserved.add(range(each.getStart(), each.getEnd() - 1)));
         reserved(reserved, proto.getReservedNameList());
         optionLines(proto.getOptions());
-        section(
+        out.section(
                 byNumber(
                         type.getFields().stream()
                                 .filter(field -> field.getRealContainingOneof() == null)
                                 .toList()),
                 field -> field(field, field.isMapField() && maps.contains(field.getMessageType())));
-        section(
-                ordered(type.getRealOneofs(), Comparator.comparing(OneofDescriptor::getName)),
+        out.section(
+                ordered(
+                        type.getRealOneofs(),
+                        style == Style.CONFLUENT
+                                ? Comparator.comparingInt(ProtoPrinter::firstNumber)
+                                : Comparator.comparing(OneofDescriptor::getName)),
                 this::oneOf);
-        section(
+        out.section(
                 style == Style.WITHOUT_EXTENSIONS
                         ? List.<ExtensionRange>of()
                         : comparable(
                                 proto.getExtensionRangeList(),
                                 Comparator.comparingInt(ExtensionRange::getStart)),
                 each ->
-                        line(
+                        out.line(
                                 "extensions %s;"
                                         .formatted(range(each.getStart(), each.getEnd() - 1))));
         extensions(type.getExtensions());
         types(
                 type.getNestedTypes().stream().filter(nested -> !maps.contains(nested)).toList(),
                 type.getEnumTypes());
-        close();
+        out.close();
+    }
+
+    private static int firstNumber(OneofDescriptor oneOf) {
+        return oneOf.getFields().stream().mapToInt(FieldDescriptor::getNumber).min().orElse(0);
     }
 
     /// Returns the nested types that are printed as maps.
@@ -198,7 +228,7 @@ final class ProtoPrinter {
                                                         + entryName(field.getName())))
                         .map(FieldDescriptor::getMessageType)
                         .collect(Collectors.toSet());
-        return style == Style.MAPS_LAST
+        return style.hasMapsLast()
                 ? generated
                 : type.getNestedTypes().reversed().stream()
                         .takeWhile(generated::contains)
@@ -224,10 +254,10 @@ final class ProtoPrinter {
                     "The oneof %s has a map, a repeated field or a required one."
                             .formatted(quote(oneOf.getFullName())));
         }
-        open("oneof " + oneOf.getName());
+        out.open("oneof " + oneOf.getName());
         optionLines(oneOf.toProto().getOptions());
-        section(byNumber(oneOf.getFields()), field -> field(field, false));
-        close();
+        out.section(byNumber(oneOf.getFields()), field -> field(field, false));
+        out.close();
     }
 
     private void field(FieldDescriptor field, boolean isMap) {
@@ -249,10 +279,18 @@ final class ProtoPrinter {
         if (proto.hasDefaultValue()) {
             all.add("default = " + options.valueOf(field, field.getDefaultValue()));
         }
-        if (proto.hasJsonName() && !proto.getJsonName().equals(camelCase(field.getName()))) {
+        if (proto.hasJsonName()
+                && (style == Style.CONFLUENT
+                        || !proto.getJsonName().equals(camelCase(field.getName())))) {
             all.add("json_name = " + ProtoOptionPrinter.literal(proto.getJsonName()));
         }
-        line("%s %s = %s%s;".formatted(type, field.getName(), field.getNumber(), bracketed(all)));
+        out.line(
+                "%s %s = %s%s;"
+                        .formatted(
+                                type,
+                                field.getName(),
+                                field.getNumber(),
+                                out.bracketed(byName(all))));
     }
 
     private String labelOf(FieldDescriptor field) {
@@ -277,67 +315,104 @@ final class ProtoPrinter {
         proto.getReservedRangeList()
                 .forEach(each -> reserved.add(range(each.getStart(), each.getEnd())));
         reserved(reserved, proto.getReservedNameList());
-        optionLines(proto.getOptions());
-        // The first constant is the default.
-        section(
-                ordered(
-                        type.getValues(),
-                        Comparator.comparing((EnumValueDescriptor each) -> each.getIndex() > 0)
-                                .thenComparingInt(EnumValueDescriptor::getNumber)
-                                .thenComparing(
-                                        each -> style == Style.COMPARABLE ? each.getName() : "")),
-                each ->
-                        line(
-                                "%s = %s%s;"
-                                        .formatted(
-                                                each.getName(),
-                                                each.getNumber(),
-                                                bracketed(
-                                                        optionsOf(each.toProto().getOptions())))));
-        close();
+        var constants = constantsOf(type);
+        if (style == Style.CONFLUENT) {
+            optionsOf(proto.getOptions()).forEach(this::optionLine);
+            constants.forEach(this::constant);
+        } else {
+            optionLines(proto.getOptions());
+            out.section(constants, this::constant);
+        }
+        out.close();
+    }
+
+    /// The first constant is the default, so it or an alias of it stays first.
+    private List<EnumValueDescriptor> constantsOf(EnumDescriptor type) {
+        int first = type.getValues().getFirst().getNumber();
+        return ordered(
+                type.getValues(),
+                Comparator.comparing((EnumValueDescriptor each) ->
+                                style.sortsAll() ? each.getNumber() != first : each.getIndex() > 0)
+                        .thenComparingInt(EnumValueDescriptor::getNumber)
+                        .thenComparing(each -> style.sortsAll() ? each.getName() : ""));
+    }
+
+    private void constant(EnumValueDescriptor constant) {
+        var all = optionsOf(constant.toProto().getOptions());
+        out.line(
+                "%s = %s%s;"
+                        .formatted(constant.getName(), constant.getNumber(), out.bracketed(all)));
     }
 
     private void extensions(List<FieldDescriptor> fields) {
-        section(
-                style == Style.WITHOUT_EXTENSIONS
-                        ? List.<FieldDescriptor>of()
-                        : byNumber(
-                                comparable(fields, Comparator.comparing(FieldDescriptor::getName))),
-                field -> {
-                    open("extend ." + field.getContainingType().getFullName());
-                    field(field, false);
-                    close();
-                });
+        if (style == Style.CONFLUENT) {
+            var byType =
+                    fields.stream()
+                            .collect(
+                                    Collectors.groupingBy(
+                                            FieldDescriptor::getContainingType,
+                                            LinkedHashMap::new,
+                                            Collectors.toList()));
+            out.section(List.copyOf(byType.values()), each -> extend(byNumber(each)));
+        } else if (style != Style.WITHOUT_EXTENSIONS) {
+            out.section(
+                    byNumber(comparable(fields, Comparator.comparing(FieldDescriptor::getName))),
+                    each -> extend(List.of(each)));
+        }
+    }
+
+    private void extend(List<FieldDescriptor> fields) {
+        out.open("extend ." + fields.getFirst().getContainingType().getFullName());
+        fields.forEach(field -> field(field, false));
+        out.close();
     }
 
     private void service(ServiceDescriptor service) {
-        open("service " + service.getName());
+        out.open("service " + service.getName());
         optionLines(service.toProto().getOptions());
-        for (var method : service.getMethods()) {
-            var head =
-                    "rpc %s (%s.%s) returns (%s.%s)"
-                            .formatted(
-                                    method.getName(),
-                                    method.isClientStreaming() ? "stream " : "",
-                                    method.getInputType().getFullName(),
-                                    method.isServerStreaming() ? "stream " : "",
-                                    method.getOutputType().getFullName());
-            if (optionsOf(method.toProto().getOptions()).isEmpty()) {
-                line(head + ";");
-            } else {
-                open(head);
-                optionLines(method.toProto().getOptions());
-                close();
-            }
+        if (style == Style.CONFLUENT) {
+            out.section(service.getMethods(), this::method);
+        } else {
+            service.getMethods().forEach(this::method);
         }
-        close();
+        out.close();
+    }
+
+    private void method(MethodDescriptor method) {
+        var head =
+                "rpc %s (%s.%s) returns (%s.%s)"
+                        .formatted(
+                                method.getName(),
+                                method.isClientStreaming() ? "stream " : "",
+                                method.getInputType().getFullName(),
+                                method.isServerStreaming() ? "stream " : "",
+                                method.getOutputType().getFullName());
+        if (optionsOf(method.toProto().getOptions()).isEmpty()) {
+            out.line(head + ";");
+        } else {
+            out.open(head);
+            optionLines(method.toProto().getOptions());
+            out.close(style == Style.CONFLUENT ? "};" : "}");
+        }
     }
 
     private void reserved(List<String> ranges, List<String> names) {
         var all = Stream.concat(ranges.stream(), names.stream().map(this::reservedName)).toList();
-        section(
-                ordered(all, Comparator.naturalOrder()),
-                each -> line("reserved %s;".formatted(each)));
+        out.section(
+                ordered(
+                        all,
+                        style == Style.CONFLUENT
+                                ? Comparator.comparingLong(ProtoPrinter::startOf)
+                                        .thenComparing(Comparator.naturalOrder())
+                                : Comparator.naturalOrder()),
+                each -> out.line("reserved %s;".formatted(each)));
+    }
+
+    /// Reserved names follow all ranges.
+    private static long startOf(String reserved) {
+        return reserved.startsWith("\"")
+                ? Long.MAX_VALUE
+                : Long.parseLong(reserved.split(" ", 2)[0]);
     }
 
     private String reservedName(String name) {
@@ -353,7 +428,11 @@ final class ProtoPrinter {
     }
 
     private void optionLines(Message declared) {
-        section(optionsOf(declared), each -> line("option %s;".formatted(each)));
+        out.section(optionsOf(declared), this::optionLine);
+    }
+
+    private void optionLine(String option) {
+        out.line("option %s;".formatted(option));
     }
 
     private List<String> optionsOf(Message declared) {
@@ -363,12 +442,15 @@ final class ProtoPrinter {
                     .filter(each -> !each.startsWith("(") || each.startsWith("(confluent."))
                     .toList();
         }
-        // The values of a repeated option keep their order.
-        return comparable(all, Comparator.comparing(each -> each.substring(0, each.indexOf('='))));
+        return byName(all);
     }
 
-    private static String bracketed(List<String> options) {
-        return options.isEmpty() ? "" : " [" + String.join(", ", options) + "]";
+    /// The values of a repeated option keep their order.
+    private List<String> byName(List<String> all) {
+        return comparable(
+                all,
+                Comparator.comparing(each ->
+                        NOT_NAME.matcher(each.substring(0, each.indexOf('='))).replaceAll("")));
     }
 
     private List<FieldDescriptor> byNumber(List<FieldDescriptor> fields) {
@@ -382,15 +464,7 @@ final class ProtoPrinter {
     }
 
     private <T> List<T> comparable(List<T> items, Comparator<T> order) {
-        return style == Style.COMPARABLE ? items.stream().sorted(order).toList() : items;
-    }
-
-    /// Separates the items from what precedes them in their block.
-    private <T> void section(List<T> items, Consumer<T> printer) {
-        if (!items.isEmpty() && out.charAt(out.length() - 2) != '{') {
-            out.append('\n');
-        }
-        items.forEach(printer);
+        return style.sortsAll() ? items.stream().sorted(order).toList() : items;
     }
 
     private void openType(String head, SymbolVisibility visibility) {
@@ -400,32 +474,9 @@ final class ProtoPrinter {
                     case VISIBILITY_EXPORT -> "export";
                     case VISIBILITY_LOCAL -> "local";
                 };
-        open(isEdition && !keyword.isEmpty() ? keyword + " " + head : head);
+        out.open(isEdition && !keyword.isEmpty() ? keyword + " " + head : head);
         if (!isEdition && !keyword.isEmpty()) {
-            line("option %s = %s;".formatted(ProtoEditions.VISIBILITY, keyword));
-        }
-    }
-
-    private void open(String head) {
-        line(head + " {");
-        indent += "  ";
-    }
-
-    private void close() {
-        indent = indent.substring(2);
-        line("}");
-    }
-
-    private void line(String text) {
-        out.append(indent).append(text).append('\n');
-        checkLength(out.length());
-    }
-
-    static void checkLength(long chars) {
-        if (chars > CHARS_MAX) {
-            throw new InvalidSchemaException(
-                    "With the full names of its types, the schema exceeds %s characters."
-                            .formatted(CHARS_MAX));
+            out.line("option %s = %s;".formatted(ProtoEditions.VISIBILITY, keyword));
         }
     }
 }

@@ -158,9 +158,102 @@ class ParsedProtobufSchemaTest {
         var text = "message A {\n  optional A a = 1;\n}\n";
         var canonical = schema(text).canonicalText();
 
-        assertThat(schema(text).storedText(ClientLibrary.JAVA)).isEqualTo(text);
-        assertThat(schema(text).storedText(ClientLibrary.OTHER)).isEqualTo(canonical);
-        assertThat(schema("// A\n" + text).storedText(ClientLibrary.JAVA)).isEqualTo(canonical);
+        assertThat(schema(text).storedText(ClientLibrary.JAVA, false)).isEqualTo(text);
+        assertThat(schema(text).storedText(ClientLibrary.OTHER, false)).isEqualTo(canonical);
+        assertThat(schema("// A\n" + text).storedText(ClientLibrary.JAVA, false))
+                .isEqualTo(canonical);
+    }
+
+    @Test
+    void theJavaClientGetsConfluentsLayoutIfItNormalizes() {
+        var sent =
+                schema(
+                        """
+                        package shop; import 'confluent/meta.proto'; option java_package = 'p'; option go_package = 'g';
+                        message Order {
+                          reserved 'old'; reserved 10, 8 to 9; extensions 200, 100;
+                          oneof b { int32 z = 5; } oneof c { int32 y = 4; }
+                          repeated TagsEntry tags = 2;
+                          optional State state = 1 [json_name = 'state', default = NEW, (confluent.field_meta) = {tags: ['a', 'b'], params: [{value: 'v', key: 'k'}]}];
+                          message TagsEntry { option map_entry = true; optional string key = 1; optional Line value = 2; }
+                          message Line { optional int32 n = 1; message Empty {} }
+                        }
+                        enum State { option allow_alias = true; NEW = 1; PAID = 2; FRESH = 1; }
+                        extend Order { optional int32 f = 200; } extend Order { optional int32 e = 100; }
+                        service Shop { rpc Buy (Order) returns (Order) { option deprecated = true; } }
+                        """);
+
+        var stored = sent.storedText(ClientLibrary.JAVA, true);
+
+        assertThat(stored)
+                .isEqualTo(
+                        """
+                        package shop;
+
+                        import "confluent/meta.proto";
+
+                        option go_package = "g";
+                        option java_package = "p";
+
+                        message Order {
+                          reserved 8 to 9;
+                          reserved 10;
+                          reserved "old";
+
+                          optional .shop.State state = 1 [
+                            (confluent.field_meta) = {
+                              params: {
+                                key: "k",
+                                value: "v"
+                              },
+                              tags: [
+                                "a",
+                                "b"
+                              ]
+                            },
+                            default = NEW,
+                            json_name = "state"
+                          ];
+                          map<string, .shop.Order.Line> tags = 2;
+
+                          oneof c {
+                            int32 y = 4;
+                          }
+                          oneof b {
+                            int32 z = 5;
+                          }
+
+                          extensions 100;
+                          extensions 200;
+
+                          message Line {
+                            optional int32 n = 1;
+                         \s
+                            message Empty {}
+                          }
+                        }
+                        enum State {
+                          option allow_alias = true;
+                          FRESH = 1;
+                          NEW = 1;
+                          PAID = 2;
+                        }
+
+                        extend .shop.Order {
+                          optional int32 e = 100;
+                          optional int32 f = 200;
+                        }
+
+                        service Shop {
+                          rpc Buy (.shop.Order) returns (.shop.Order) {
+                            option deprecated = true;
+                          };
+                        }
+                        """);
+        assertThat(schema(stored).fingerprint(true, deadline()))
+                .isEqualTo(
+                        schema(sent.textOfClient(ClientLibrary.JAVA, true))
+                                .fingerprint(true, deadline()));
     }
 
     @Test
