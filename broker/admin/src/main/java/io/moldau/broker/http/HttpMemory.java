@@ -14,7 +14,7 @@ public record HttpMemory(FairMemory heads, FairMemory small, FairMemory large) {
     /// bounds the sum.
     static final int UNCOUNTED_BYTES = 16 << 10;
 
-    static final int SMALL_BYTES_MAX = 256 << 10;
+    public static final int SMALL_BYTES_MAX = 256 << 10;
 
     public static HttpMemory of(MemoryAccount account) {
         long eighth = account.limitBytes() / 8;

@@ -26,13 +26,19 @@ public final class JsonReader {
 
     /// Reads a response. Unknown fields are ignored, because a newer node may have sent it.
     public static Object readResponse(JsonType.Struct type, byte[] json) {
-        return type.create(readFields(type, json, false, Long.MAX_VALUE));
+        return type.create(readFields(FACTORY, type, json, false, Long.MAX_VALUE));
     }
 
     /// Reads the fields of a request, for [JsonType.Struct#create]. Unknown fields are rejected.
     public static @Nullable Object[] readRequestFields(
             JsonType.Struct type, byte[] json, long valuesMax) {
-        return readFields(type, json, true, valuesMax);
+        // A shared factory would keep the names of the fields of thousands of requests.
+        return readFields(
+                JsonFactory.builder().disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build(),
+                type,
+                json,
+                true,
+                valuesMax);
     }
 
     /// Reads a file that a user has written. Unknown and repeated fields are rejected, and a
@@ -89,8 +95,12 @@ public final class JsonReader {
     }
 
     private static @Nullable Object[] readFields(
-            JsonType.Struct type, byte[] json, boolean isStrict, long valuesMax) {
-        try (var in = FACTORY.createParser(json)) {
+            JsonFactory factory,
+            JsonType.Struct type,
+            byte[] json,
+            boolean isStrict,
+            long valuesMax) {
+        try (var in = factory.createParser(json)) {
             in.nextToken();
             var values = new JsonReader(in, isStrict, valuesMax).fields("The body", type);
             if (in.nextToken() != null) {

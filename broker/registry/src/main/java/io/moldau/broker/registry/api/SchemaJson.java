@@ -112,9 +112,13 @@ record SchemaJson(Request request, boolean qualifiesReferences) {
     }
 
     Map<String, Object> of(Found found) {
+        return of(found, text(found.schema(), found.registry()));
+    }
+
+    Map<String, Object> of(Found found, String text) {
         var json = of(found.name());
         json.put("id", found.version().schemaId());
-        json.putAll(of(found.schema(), found.registry()));
+        json.putAll(of(found.schema(), text));
         addState(found, json);
         return json;
     }

@@ -111,17 +111,20 @@ final class SchemaRoutes {
                                 ruleType.isEmpty()
                                         || Contracts.rules(found.schema().contract().getRuleSet())
                                                 .anyMatch(rule -> rule.getType().equals(ruleType)));
-        return request
-                .page(needsAssociation(request) ? Stream.<Found>empty() : all, LISTED_MAX)
-                .stream()
-                .map(found -> {
-                    var json = new SchemaJson(request).of(found);
+        var page =
+                request.page(needsAssociation(request) ? Stream.<Found>empty() : all, LISTED_MAX);
+        var renderer = new SchemaJson(request);
+        var texts = page.stream().map(found -> renderer.text(found.schema(), registry)).toList();
+        return new RenderedList(
+                page.size(),
+                index -> {
+                    var found = page.get(index);
+                    var json = renderer.of(found, texts.get(index));
                     if (aliases.containsKey(found.subject())) {
                         json.put("aliases", aliases.get(found.subject()));
                     }
                     return json;
-                })
-                .toList();
+                });
     }
 
     /// Returns true if the request selects only subjects that have an association, which none has.

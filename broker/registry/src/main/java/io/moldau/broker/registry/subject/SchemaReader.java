@@ -53,7 +53,13 @@ public record SchemaReader(SchemaStore store, Access access) {
         if (Contexts.of(subject).isEmpty()
                 && !subject.isEmpty()
                 && !has(local.subject(subject), id)) {
-            var _ = store.current();
+            var registry = store.current();
+            // The ID may mean another schema in a context whose change this node lacks.
+            if (store.mayLag()
+                    && registry.otherContexts().findAny().isPresent()
+                    && inContexts(registry, subject).noneMatch(each -> has(each, id))) {
+                throw SchemaStore.noMajority();
+            }
         }
         return identify(registry -> locate(registry, id, registry.resolveAlias(scope)), id);
     }
