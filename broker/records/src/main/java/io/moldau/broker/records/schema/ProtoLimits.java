@@ -32,9 +32,10 @@ public final class ProtoLimits {
 
     private static final int FILE_BYTES = 2_000;
     private static final int VISIBLE_FILE_BYTES = 64;
-    private static final int SERIALIZED_BYTES = 8;
+    private static final int SERIALIZED_BYTES = 3;
     private static final int TYPE_BYTES = 800;
-    private static final int MEMBER_BYTES = 400;
+    private static final int MEMBER_BYTES = 320;
+    private static final int RANGE_BYTES = 48;
 
     private final LongConsumer memory;
     private final IntConsumer time;
@@ -121,10 +122,17 @@ public final class ProtoLimits {
     }
 
     private void types(int scope, List<DescriptorProto> messages, List<EnumDescriptorProto> enums) {
-        enums.forEach(type -> type(scope + type.getName().length(), type.getValueCount()));
+        for (var type : enums) {
+            type(scope + type.getName().length(), type.getValueCount());
+            ranges(type.getReservedRangeCount() + type.getReservedNameCount());
+        }
         for (var type : messages) {
             int name = scope + 1 + type.getName().length();
             type(name, type.getFieldCount() + type.getOneofDeclCount() + type.getExtensionCount());
+            ranges(
+                    type.getReservedRangeCount()
+                            + type.getReservedNameCount()
+                            + type.getExtensionRangeCount());
             types(name, type.getNestedTypeList(), type.getEnumTypeList());
         }
     }
@@ -133,6 +141,10 @@ public final class ProtoLimits {
         checkName(nameChars);
         hold(TYPE_BYTES + nameChars);
         members(nameChars, members);
+    }
+
+    private void ranges(int count) {
+        hold((long) RANGE_BYTES * count);
     }
 
     private void members(int scopeChars, int count) {

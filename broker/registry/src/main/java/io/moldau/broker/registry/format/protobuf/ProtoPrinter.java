@@ -185,7 +185,7 @@ final class ProtoPrinter {
                         type.getFields().stream()
                                 .filter(field -> field.getRealContainingOneof() == null)
                                 .toList()),
-                field -> field(field, field.isMapField() && maps.contains(field.getMessageType())));
+                field -> field(field, isPrintedAsMap(field, maps)));
         out.section(
                 ordered(
                         type.getRealOneofs(),
@@ -233,6 +233,15 @@ final class ProtoPrinter {
                 : type.getNestedTypes().reversed().stream()
                         .takeWhile(generated::contains)
                         .collect(Collectors.toSet());
+    }
+
+    /// A field may use the type of another map, and another message may have the name for its own.
+    private static boolean isPrintedAsMap(FieldDescriptor field, Set<Descriptor> maps) {
+        if (!field.isMapField() || !maps.contains(field.getMessageType())) {
+            return false;
+        }
+        var named = field.getContainingType().findNestedTypeByName(entryName(field.getName()));
+        return named == null || named.equals(field.getMessageType());
     }
 
     /// Returns whether `map<K, V>` can stand for the type.

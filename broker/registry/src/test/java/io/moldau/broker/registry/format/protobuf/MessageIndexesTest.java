@@ -41,7 +41,7 @@ class MessageIndexesTest {
 
     @ParameterizedTest
     @CsvSource({
-        // Python and .NET
+        // Python
         "OTHER, a.proto, false, 1",
         "OTHER, a.proto, true, 1",
         "JAVASCRIPT, a.proto, false, 0",
@@ -97,6 +97,15 @@ class MessageIndexesTest {
                         "syntax = 'proto3'; message A { repeated MEntry m = 1; message MEntry { option map_entry = true; int32 value = 2; string key = 1; } }");
 
         assertThat(swapped.canonicalText()).contains("int32 value = 2;", "string key = 1;");
+    }
+
+    @Test
+    void aFieldMayUseTheEntryOfAnotherMap() {
+        var text =
+                "syntax = 'proto3'; message A { message NEntry {} map<string, A> m = 1; repeated MEntry n = 2; }";
+
+        assertThat(nested(schema(schema(text).canonicalText())))
+                .containsExactly("NEntry", "MEntry");
     }
 
     @Test
