@@ -119,6 +119,9 @@ public final class StandInRegistry implements AutoCloseable {
     }
 
     private Optional<String> body(String[] path, String subject) {
+        if (path[1].equals("associations")) {
+            return Optional.empty();
+        }
         boolean isList = path.length == 5;
         if (path[1].equals("subjects")) {
             // A subject without a context is also looked for in the other contexts.

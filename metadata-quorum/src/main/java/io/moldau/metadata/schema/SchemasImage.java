@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +29,7 @@ import org.pcollections.TreePSet;
 ///   does a context
 /// @param uses the versions that have a schema, by its ID
 /// @param referrers the IDs of the schemas that refer to a version
+/// @param associations those of a subject, which the settings of other subjects hold
 @NullMarked
 public record SchemasImage(
         long nextId,
@@ -41,7 +43,8 @@ public record SchemasImage(
         SetIndex<SchemaId, SubjectVersion> uses,
         SetIndex<SubjectVersion, SchemaId> referrers,
         SetIndex<UUID, SchemaId> idsByGuid,
-        SetIndex<UUID, SchemaId> idsByNormalizedDigest) {
+        SetIndex<UUID, SchemaId> idsByNormalizedDigest,
+        SetIndex<String, TopicAssociation> associations) {
     public static final SchemasImage EMPTY =
             new SchemasImage(
                     1,
@@ -52,6 +55,7 @@ public record SchemasImage(
                     0,
                     HashTrie.empty(),
                     HashTrie.empty(),
+                    SetIndex.empty(),
                     SetIndex.empty(),
                     SetIndex.empty(),
                     SetIndex.empty(),
@@ -109,6 +113,17 @@ public record SchemasImage(
         return image == null || image.settings().getAlias().isEmpty() || Contexts.isContext(subject)
                 ? subject
                 : Contexts.qualify(Contexts.of(subject), image.settings().getAlias());
+    }
+
+    /// Returns the subjects that serializers use in place of `TOPIC-key` or `TOPIC-value` of any
+    /// context.
+    public Stream<String> associatedWith(String subject) {
+        return subject(Contexts.nameIn(subject)).associations().stream()
+                .map(TopicAssociation::subject);
+    }
+
+    public Stream<TopicAssociation> allAssociations() {
+        return associations.sets().values().stream().flatMap(Set::stream);
     }
 
     /// Returns the prefixes of the contexts other than the default one, in order.
@@ -271,7 +286,8 @@ public record SchemasImage(
                 uses,
                 referrers,
                 idsByGuid,
-                idsByNormalizedDigest);
+                idsByNormalizedDigest,
+                associations);
     }
 
     /// Neither counter decreases.
@@ -288,7 +304,8 @@ public record SchemasImage(
                 uses,
                 referrers,
                 idsByGuid,
-                idsByNormalizedDigest);
+                idsByNormalizedDigest,
+                associations);
     }
 
     /// Adds a schema, unless its ID exists.
@@ -313,7 +330,8 @@ public record SchemasImage(
                         uses,
                         newReferrers,
                         idsByGuid.plus(schema.guid(), id),
-                        idsByNormalizedDigest.plus(schema.normalizedDigest(), id))
+                        idsByNormalizedDigest.plus(schema.normalizedDigest(), id),
+                        associations)
                 .withSchemas(id.context(), 1, id.id() + 1L);
     }
 
@@ -359,9 +377,22 @@ public record SchemasImage(
                         newUses,
                         referrers,
                         idsByGuid,
-                        idsByNormalizedDigest);
+                        idsByNormalizedDigest,
+                        associationsAfter(before, after));
         for (var version : removed) {
             changed = changed.withoutIfUnused(version.key());
+        }
+        return changed;
+    }
+
+    private SetIndex<String, TopicAssociation> associationsAfter(
+            SubjectImage before, SubjectImage after) {
+        var changed = associations;
+        for (var each : before.associations()) {
+            changed = changed.minus(each.subject(), each);
+        }
+        for (var each : after.associations()) {
+            changed = changed.plus(each.subject(), each);
         }
         return changed;
     }
@@ -393,7 +424,8 @@ public record SchemasImage(
                         uses,
                         newReferrers,
                         idsByGuid.minus(schema.guid(), id),
-                        idsByNormalizedDigest.minus(schema.normalizedDigest(), id))
+                        idsByNormalizedDigest.minus(schema.normalizedDigest(), id),
+                        associations)
                 .withSchemas(id.context(), -1, 0);
     }
 }

@@ -90,10 +90,23 @@ public record SubjectImage(String name, long revision, Settings settings, List<V
         return !settings.equals(Settings.getDefaultInstance());
     }
 
-    /// Returns true if it has a setting other than the mode.
+    /// Returns true if it has a setting other than the mode and associations.
     public boolean hasConfig() {
         return hasSettings()
-                && !settings.toBuilder().clearMode().build().equals(Settings.getDefaultInstance());
+                && !settings.toBuilder()
+                        .clearMode()
+                        .clearAssociations()
+                        .build()
+                        .equals(Settings.getDefaultInstance());
+    }
+
+    /// Returns the associations of the topic after which this subject is named.
+    public List<TopicAssociation> associations() {
+        return settings.getAssociationsCount() == 0
+                ? List.of()
+                : settings.getAssociationsList().stream()
+                        .map(each -> new TopicAssociation(name, each))
+                        .toList();
     }
 
     /// Returns the last version that is not deleted.

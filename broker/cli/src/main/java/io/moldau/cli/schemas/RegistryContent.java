@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param configs the configuration as a request would set it, by subject or context; the default
 ///   context has an empty name
 /// @param modes those of subjects and of named contexts
+/// @param associations by their names
 /// @param maxIds the highest ID that each context is known to have assigned
 /// @param leftOut why something of the registry is not here, by its name
 @NullMarked
@@ -30,6 +31,7 @@ record RegistryContent(
         NavigableMap<Name, Entry> versions,
         Map<String, Map<String, Object>> configs,
         Map<String, String> modes,
+        Map<String, Association> associations,
         Map<String, Integer> maxIds,
         Map<String, String> leftOut) {
     /// Its settings apply to all contexts.
@@ -119,6 +121,7 @@ record RegistryContent(
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new TreeMap<>(),
+                new TreeMap<>(),
                 new TreeMap<>(Map.of("", 0)),
                 new TreeMap<>());
     }
@@ -195,6 +198,11 @@ record RegistryContent(
         versions.keySet().removeIf(name -> isRemoved.test(name.subject()));
         configs.keySet().removeIf(subject -> !subject.isEmpty() && isRemoved.test(subject));
         modes.keySet().removeIf(isRemoved);
+        associations
+                .values()
+                .removeIf(each ->
+                        isRemoved.test(each.subject())
+                                || isRemoved.test(each.topic() + "-" + each.part()));
         leftOut.keySet()
                 .removeIf(name -> isRemoved.test(name.replaceFirst(" version -?[0-9]+$", "")));
     }

@@ -143,6 +143,26 @@ final class RegistryCopy {
         if (isChecked) {
             askTarget();
         }
+        for (var association : missingAssociations()) {
+            var problem =
+                    source.versionsOf(association.subject()).stream().allMatch(Entry::isDeleted)
+                            ? "The source lacks its subject, or hides it from this user."
+                            : association.check(target);
+            if (!problem.isEmpty()) {
+                source.associations().remove(association.name());
+                source.leftOut().put(association.name(), problem + " It is left out.");
+            }
+        }
+        if (!source.associations().isEmpty()) {
+            notices.add(
+                    "The associations keep their namespaces. A Java serializer finds only those with the id of its Kafka cluster, unless it has subject.name.strategy.kafka.cluster.id.");
+        }
+    }
+
+    private List<Association> missingAssociations() {
+        return source.associations().values().stream()
+                .filter(each -> !each.equals(before.associations().get(each.name())))
+                .toList();
     }
 
     private static boolean hasEncryptedMetadata(Entry entry) {
@@ -249,6 +269,16 @@ final class RegistryCopy {
                     delete(entry);
                 }
             }
+            for (var association : missingAssociations()) {
+                if (association.isFrozen() && importing.add(association.subject())) {
+                    change(
+                            association.subject(),
+                            "PUT",
+                            "mode/%s?force=true",
+                            Map.of("mode", IMPORT));
+                }
+                report(association.name(), association.put(target));
+            }
             settings.configs.forEach((name, config) ->
                     change(name, "PUT", name.isEmpty() ? "config" : "config/%s", config));
             notices.addAll(settings.notices);
@@ -349,6 +379,12 @@ final class RegistryCopy {
                     "The target keeps %s that this copy does not have, such as %s."
                             .formatted(Words.count(extra.size(), "version"), extra.getFirst()));
         }
+        source.associations()
+                .forEach((name, association) -> {
+                    if (!association.equals(after.associations().get(name))) {
+                        report(name, "The target lacks it.");
+                    }
+                });
         for (var name : settings.configs.keySet()) {
             var lost = settings.lostFields(name, after);
             if (!lost.isEmpty()) {

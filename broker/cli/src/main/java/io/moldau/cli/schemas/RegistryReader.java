@@ -103,7 +103,24 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
         }
         progress.clear();
         readContexts(contexts, content);
+        readAssociations(content);
         return content;
+    }
+
+    private void readAssociations(RegistryContent content) {
+        var found = content.associations();
+        for (int known = -1; found.size() > known; ) {
+            known = found.size();
+            if (tolerating(
+                                    "associations/resources/-/-?offset=%s&limit=%s"
+                                            .formatted(known, PAGE_SIZE))
+                            .orElse(null)
+                    instanceof List<?> page) {
+                page.stream()
+                        .map(json -> Association.of(object(json)))
+                        .forEach(each -> found.put(each.name(), each));
+            }
+        }
     }
 
     private void readContexts(Collection<String> more, RegistryContent content) {

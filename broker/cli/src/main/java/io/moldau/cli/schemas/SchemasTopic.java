@@ -117,13 +117,10 @@ final class SchemasTopic {
                                             && (subject.equals(RegistryContent.ROOT)
                                                     || each.name().subject().startsWith(subject)));
             case "ASSOC" ->
-                    content.leftOut()
+                    content.associations()
                             .compute(
-                                    "The association of " + subject,
-                                    (_, _) ->
-                                            value == null
-                                                    ? null
-                                                    : "An import does not copy associations.");
+                                    Association.of(key).name(),
+                                    (_, _) -> value == null ? null : Association.of(value));
             case "NOOP", "CONTEXT" -> {} // A context exists once it has a version.
             case String other ->
                     throw new CodecException(

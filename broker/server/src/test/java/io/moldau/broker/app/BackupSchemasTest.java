@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import static io.moldau.broker.app.RegistryTestClient.association;
 import static io.moldau.broker.app.RegistryTestClient.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -78,6 +79,12 @@ class BackupSchemasTest {
         registry.send("PUT /config", "{'compatibility':'FULL'}");
         registry.add(":.dev:keys", "'long'", ",'metadata':{'properties':{'k':'v'}}");
         registry.send("PUT /config/:.dev:orders-key", "{'alias':'keys'}");
+        registry.add(":.dev:linked", "'int'", "");
+        registry.send(
+                "POST /associations",
+                association(
+                        "orders",
+                        "'associationType':'key','subject':':.dev:linked','lifecycle':'STRONG'"));
         registry.add(":.emptied:a", "'long'", "");
         registry.send("DELETE /subjects/:.emptied:a");
         registry.send("DELETE /subjects/:.emptied:a?permanent=true");
@@ -117,6 +124,8 @@ class BackupSchemasTest {
             assertThat(registry.send("GET /schemas?subjectPrefix=:*:&aliases=true"))
                     .isEqualTo(backedUp);
             assertThat(registry.send("GET /config")).contains("FULL");
+            assertThat(registry.send("GET /associations/subjects/:.dev:linked"))
+                    .contains("id-orders", "STRONG");
             assertThat(registry.add(":.emptied:a", "'int'", ""))
                     .isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
             assertThat(run(node, "consume orders -e --value-format auto").assertSuccess())
@@ -149,7 +158,9 @@ class BackupSchemasTest {
                 .containsEntry("confluent.value.schema.validation", "true")
                 .doesNotContainKey("schema.validation.mode");
         assertThat(registry.send("GET /subjects"))
-                .isEqualTo("[':.dev:keys','copy-value','own','shop.Order']");
+                .isEqualTo("[':.dev:keys',':.dev:linked','copy-value','own','shop.Order']");
+        assertThat(registry.send("GET /associations/resources/-/copy"))
+                .contains(":.dev:linked", "WEAK");
         assertThat(registry.send("GET /subjects/:.dev:copy-key/versions/1"))
                 .contains("'id':1", "'k':'v'");
         assertThat(registry.add("new", "'long'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);

@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import static io.moldau.broker.app.RegistryTestClient.association;
 import static io.moldau.broker.app.RegistryTestClient.body;
 import static io.moldau.broker.app.RegistryTestClient.record;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -116,6 +117,35 @@ class RegistryAccessTest {
                         user("owner-of-base", "base", AclOperation.READ)
                                 .send("GET /subjects/base-value/versions/1/referencedby"))
                 .isEqualTo("[%s]".formatted(visible));
+    }
+
+    @Test
+    void anAssociationNeedsThePermissionsOfItsTopicAndOfItsSubject() {
+        var root = anonymous.as("root");
+        root.add("ledger", "'int'", "");
+        root.add("gate-value", "'int'", "");
+        root.send("POST /associations", association("bank", "'subject':'gate-value'"));
+        var owner = user("owner-of-gate", "gate", AclOperation.ALL);
+
+        assertThat(
+                        List.of(
+                                owner.send(
+                                        "POST /associations",
+                                        association("gate", "'subject':'ledger'")),
+                                owner.send(
+                                        "POST /associations",
+                                        association("other", "'subject':'gate-value'"))))
+                .allMatch(response -> response.startsWith("40301"));
+        assertThat(
+                        List.of(
+                                "resources/-/-",
+                                "resources/-/bank",
+                                "resources/id-bank",
+                                "subjects/gate-value"))
+                .allMatch(path -> owner.send("GET /associations/" + path).equals("[]"));
+        assertThat(owner.send("DELETE /associations/resources/id-bank")).startsWith("40410");
+        assertThat(owner.send("POST /associations", association("gate", "'subject':'gate-value'")))
+                .contains("WEAK");
     }
 
     @Test

@@ -41,6 +41,12 @@ record RegistryTestClient(ApiTestClient http) {
         return "{\"schema\":%s%s}".formatted(Json.of(schema.replace('\'', '"')), more);
     }
 
+    /// Returns the body that associates the resource `id-TOPIC` of the namespace `site`.
+    static String association(String topic, String members) {
+        return "{'resourceName':'%s','resourceNamespace':'site','resourceId':'id-%s','associations':[{%s}]}"
+                .formatted(topic, topic, members);
+    }
+
     RegistryTestClient as(String user) {
         return new RegistryTestClient(http.withPassword(user, TestNodes.PASSWORD));
     }
@@ -53,7 +59,7 @@ record RegistryTestClient(ApiTestClient http) {
     String send(String line, String body) {
         var parts = line.split(" ", 2);
         var response = http.send(parts[0], parts[1], body.replace('\'', '"'));
-        if (response.status() == 200) {
+        if (response.status() == 200 || response.status() == 204) {
             return response.body().replace("\\\"", "'").replace('"', '\'');
         }
         var error = (Map<?, ?>) JsonValues.parse(response.body());

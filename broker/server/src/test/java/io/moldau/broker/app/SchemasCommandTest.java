@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import static io.moldau.broker.app.RegistryTestClient.association;
 import static io.moldau.broker.app.RegistryTestClient.body;
 import static io.moldau.broker.app.RegistryTestClient.record;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -192,6 +193,38 @@ class SchemasCommandTest {
                     .hasSize(1);
         }
         assertThat(middle.add("new", "'int'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
+    }
+
+    @Test
+    void anImportCopiesAssociationsAndItsDryRunNamesThoseThatConflict() {
+        var target = start(1);
+        var source = start(2);
+        Stream.of(source, target).forEach(each -> each.add("shared", "'int'", ""));
+        source.send("POST /associations", association("cold", "'schema':" + body("'long'", "")));
+        source.send("POST /associations", association("weak", "'subject':'shared'"));
+        target.send(
+                "POST /associations",
+                association("own", "'subject':'shared','lifecycle':'STRONG'"));
+
+        assertFails(
+                run("schemas import --dry-run --from " + url(2)),
+                "1 problem",
+                "The association of weak-value");
+        target.send("DELETE /associations/resources/id-own");
+        run("schemas import --from " + url(2)).assertSuccess();
+        nodes.clients().createTopic("_schemas", 1);
+        var members =
+                "'resourceName':'replayed','resourceNamespace':'site','associationType':'key','subject':'shared'";
+        produceSchemasTopic(
+                "{'keytype':'SCHEMA','subject':'shared','version':1}",
+                body("'int'", ",'id':1"),
+                "{'keytype':'ASSOC',%s}".formatted(members),
+                "{'resourceId':'r','lifecycle':'WEAK',%s}".formatted(members));
+        run("schemas import --from-topic _schemas").assertSuccess();
+
+        assertThat(target.send("GET /associations/resources/-/-"))
+                .contains("id-cold", "'frozen':true", "id-weak", "replayed");
+        assertThat(target.send("GET /mode/:.site:cold-value")).startsWith("40409");
     }
 
     @Test

@@ -42,6 +42,9 @@ public final class RegistryDecisions {
     /// A context that would be deleted has schemas.
     public static final Errors NOT_EMPTY = Errors.NON_EMPTY_GROUP;
 
+    /// A subject that would have no version left is associated with a topic.
+    public static final Errors ASSOCIATED = Errors.GROUP_SUBSCRIBED_TO_TOPIC;
+
     /// With more contexts, the IDs of a deleted one are not remembered.
     private static final int CONTEXTS_REMEMBERED_MAX = 1_000;
 
@@ -98,11 +101,22 @@ public final class RegistryDecisions {
                             ? replace(change.getAdd(), subject, image)
                             : add(change.getAdd(), subject, image);
             case DELETE -> delete(change.getDelete(), subject, image);
-            case SETTINGS ->
-                    Decision.done(
-                            with(registry.withChanged(subject.with(change.getSettings())), image));
+            case SETTINGS -> alter(subject.with(change.getSettings()), image);
             case KIND_NOT_SET -> invalid(image);
         };
+    }
+
+    private static Decision alter(SubjectImage after, ClusterImage image) {
+        var registry = image.schemas();
+        var before = registry.subject(after.name()).associations();
+        for (var added : after.associations()) {
+            if (!before.contains(added)
+                    && (registry.subject(added.subject()).latest() == null
+                            || added.rival(registry).isPresent())) {
+                return stale(image);
+            }
+        }
+        return Decision.done(with(registry.withChanged(after), image));
     }
 
     private static Decision replace(AddVersion add, SubjectImage subject, ClusterImage image) {
@@ -222,8 +236,21 @@ public final class RegistryDecisions {
                 remaining.add(version.withDeleted(true));
             }
         }
+        if (!image.schemas().associations().get(subject.name()).isEmpty()
+                && subject.latest() != null
+                && remaining.stream().allMatch(Version::deleted)) {
+            return Decision.rejected(
+                    image,
+                    ASSOCIATED,
+                    "Subject '%s' is associated with a topic. Delete the association first; the route /associations/subjects lists it."
+                            .formatted(subject.name()));
+        }
         var settings =
-                delete.getClearsSettings() ? Settings.getDefaultInstance() : subject.settings();
+                delete.getClearsSettings()
+                        ? Settings.newBuilder()
+                                .addAllAssociations(subject.settings().getAssociationsList())
+                                .build()
+                        : subject.settings();
         var changed =
                 image.schemas().withChanged(subject.with(List.copyOf(remaining)).with(settings));
         for (var version : subject.versions()) {

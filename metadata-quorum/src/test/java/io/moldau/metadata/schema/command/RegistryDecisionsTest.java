@@ -22,6 +22,7 @@ import io.moldau.metadata.schema.SubjectVersion;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.registry.AddVersion;
+import io.moldau.proto.registry.Association;
 import io.moldau.proto.registry.Compatibility;
 import io.moldau.proto.registry.Contract;
 import io.moldau.proto.registry.DeleteVersions;
@@ -119,6 +120,37 @@ class RegistryDecisionsTest {
                         .setSettings(Settings.newBuilder().setMode(Mode.READONLY)));
 
         assertThat(apply(registration)).isEqualTo(RegistryDecisions.STALE);
+    }
+
+    private SubjectChange.Builder associateStrongly(String holder, String subject) {
+        return checked(holder)
+                .setSettings(
+                        Settings.newBuilder()
+                                .addAssociations(
+                                        Association.newBuilder()
+                                                .setSubject(subject)
+                                                .setStrong(true)));
+    }
+
+    @Test
+    void anAssociationExcludesTheDeletionOfItsSubjectAndASecondStrongOne() {
+        apply(add("a", "x"));
+        apply(add("b", "y"));
+        var changes =
+                List.of(
+                        associateStrongly("s-value", "a"),
+                        delete("a", false),
+                        associateStrongly("t-value", "a"),
+                        delete("b", false),
+                        associateStrongly("u-value", "b"));
+
+        assertThat(changes.stream().map(this::apply))
+                .containsExactly(
+                        Errors.NONE,
+                        RegistryDecisions.ASSOCIATED,
+                        RegistryDecisions.STALE,
+                        Errors.NONE,
+                        RegistryDecisions.STALE);
     }
 
     @Test

@@ -123,12 +123,11 @@ public final class RecordCodecs {
         call.cluster().catchUp(CATCH_UP_TIMEOUT_MS);
         var image = call.cluster().image().schemas();
         Predicate<RecordPart> hasSubject =
-                part ->
-                        image
-                                .subject(image.resolveAlias(topic + "-" + part.label()))
-                                .versions()
-                                .stream()
-                                .anyMatch(version -> !version.deleted());
+                part -> {
+                    var name = topic + "-" + part.label();
+                    return image.subject(image.resolveAlias(name)).latest() != null
+                            || image.associatedWith(name).findAny().isPresent();
+                };
         return new TopicSubjects(
                 hasSubject.test(RecordPart.KEY), hasSubject.test(RecordPart.VALUE));
     }

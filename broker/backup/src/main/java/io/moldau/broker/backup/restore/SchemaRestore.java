@@ -17,6 +17,7 @@ import io.moldau.proto.backup.Restore;
 import io.moldau.proto.registry.RegistryChange;
 import io.moldau.proto.registry.RestoredSchemas;
 import io.moldau.proto.registry.Schema;
+import io.moldau.proto.registry.Settings;
 import io.moldau.proto.registry.Subject;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.NullMarked;
 /// A whole cluster gets all subjects. A single topic gets those that are named after it, under its
 /// new name. If there are none, or if it validates by record name, it gets those that are named
 /// after record types. The versions that they refer to follow, and so do the subjects that they are
-/// aliases of. Each stays in its context.
+/// aliases of or associated with. Each stays in its context.
 @NullMarked
 final class SchemaRestore {
     private static final int PART_BYTES = 512 << 10;
@@ -145,6 +146,9 @@ final class SchemaRestore {
         if (!aliased.name().equals(subject.name()) && !aliased.isEmpty()) {
             add(aliased, aliased.name());
         }
+        for (var association : subject.associations()) {
+            add(source.subject(association.subject()), association.subject());
+        }
     }
 
     private void add(SubjectImage subject, String name) {
@@ -193,7 +197,21 @@ final class SchemaRestore {
         partBytes += VERSION_BYTES + name.length();
         partBytes += partSubjects.containsKey(name) ? 0 : subject.settings().getSerializedSize();
         return partSubjects.computeIfAbsent(
-                name, _ -> Subject.newBuilder().setName(name).setSettings(subject.settings()));
+                name,
+                _ -> Subject.newBuilder().setName(name).setSettings(settingsOf(subject, name)));
+    }
+
+    /// The copy of a topic is another resource, which shares the associated subjects.
+    private static Settings settingsOf(SubjectImage subject, String name) {
+        var settings = subject.settings().toBuilder();
+        if (!name.equals(subject.name())) {
+            for (var each : settings.getAssociationsBuilderList()) {
+                each.setResourceId(each.getResourceId() + "-" + SubjectImage.topicOf(name))
+                        .clearStrong()
+                        .clearFrozen();
+            }
+        }
+        return settings.build();
     }
 
     /// Records may have IDs whose schemas the restore does not bring.

@@ -51,6 +51,8 @@ final class CopiedValidation {
         var name = rule.qualified(strategy.subject(rule.topic(), part, ""));
         return strategy == Strategy.TOPIC_NAME
                 ? !isComplete(registry.resolveAlias(name), registry)
+                        && registry.associatedWith(name)
+                                .noneMatch(each -> isComplete(each, registry))
                 : registry.subjects().keySet().stream()
                         .filter(each -> each.startsWith(name))
                         .noneMatch(each -> isComplete(each, registry));

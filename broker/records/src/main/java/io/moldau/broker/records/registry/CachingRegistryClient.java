@@ -8,6 +8,7 @@ import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.schema.SchemaParser;
 import io.moldau.broker.records.value.CodecException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +98,8 @@ public final class CachingRegistryClient implements AutoCloseable {
                         });
     }
 
-    /// Returns the subjects that have the schema that [#schema] returns.
+    /// Returns the subjects that have the schema that [#schema] returns. `subject` stands for those
+    /// that its topic is associated with too.
     List<String> subjects(Object id, String subject, String topic, BooleanSupplier keepWaiting) {
         return List.of(
                 (String[])
@@ -105,22 +107,41 @@ public final class CachingRegistryClient implements AutoCloseable {
                                 new SubjectsKey(id, subject, topic),
                                 keepWaiting,
                                 download -> {
-                                    var subjects = download.subjects(id, subject);
-                                    boolean hasTopic =
-                                            subjects.stream()
-                                                    .anyMatch(name ->
-                                                            Subjects.withoutContext(name)
-                                                                    .startsWith(topic + "-"));
+                                    var subjects = new ArrayList<>(download.subjects(id, subject));
+                                    if (!subjects.isEmpty()
+                                            && !hasTopic(subjects, topic)
+                                            && download.associatedWith(subject).stream()
+                                                    .anyMatch(subjects::contains)) {
+                                        subjects.add(subject);
+                                    }
                                     return new Entry(
                                             subjects.toArray(String[]::new),
                                             subjects.stream().mapToInt(String::length).sum(),
-                                            hasTopic ? LIFETIME : SHORT_LIFETIME);
+                                            hasTopic(subjects, topic) ? LIFETIME : SHORT_LIFETIME);
                                 }));
     }
 
-    /// Returns a subject's latest version. It is not cached.
+    private static boolean hasTopic(List<String> subjects, String topic) {
+        return subjects.stream()
+                .anyMatch(name -> Subjects.withoutContext(name).startsWith(topic + "-"));
+    }
+
+    /// Returns the latest version of a subject, or without one, of the subject that its topic is
+    /// associated with. It is not cached.
     Optional<Version> latest(String subject) {
-        return download().version(subject, "latest");
+        var download = download();
+        return download.version(subject, "latest")
+                .or(() -> {
+                    var associated = download.associatedWith(subject);
+                    if (associated.size() > 1) {
+                        throw new CodecException(
+                                "In place of %s, the topic has several associated subjects. Select one."
+                                        .formatted(subject));
+                    }
+                    return associated.stream()
+                            .findFirst()
+                            .flatMap(each -> download.version(each, "latest"));
+                });
     }
 
     /// Returns the schema id of a version, or empty if it was deleted.

@@ -30,6 +30,7 @@ public final class RegistrySnapshot {
 
     private final RegistryTransport transport;
     private final Map<String, Versions> subjects = new HashMap<>();
+    private final Map<String, List<String>> associated = new HashMap<>();
     private final Cache<List<Object>, PayloadCheck> checks =
             Caffeine.newBuilder().executor(Runnable::run).maximumSize(CHECKS_MAX).build();
 
@@ -40,7 +41,9 @@ public final class RegistrySnapshot {
     /// Whether the subject has a version that is not deleted.
     public boolean hasSubject(String subject) {
         var versions = subjects.computeIfAbsent(subject, this::versionsOf);
-        return !versions.unread().isEmpty() || !versions.ids().isEmpty();
+        return !versions.unread().isEmpty()
+                || !versions.ids().isEmpty()
+                || !associatedWith(subject).isEmpty();
     }
 
     /// Whether a version that is not deleted has the schema. It reads the subject, not the id,
@@ -48,6 +51,22 @@ public final class RegistrySnapshot {
     ///
     /// @param id an `Integer`, or a `UUID` for a GUID
     public boolean isIn(String subject, Object id) {
+        return isLiveIn(subject, id)
+                || associatedWith(subject).stream().anyMatch(each -> isLiveIn(each, id));
+    }
+
+    /// The ids of another context name other schemas.
+    private List<String> associatedWith(String subject) {
+        return associated.computeIfAbsent(
+                subject,
+                _ ->
+                        download().associatedWith(subject).stream()
+                                .filter(each ->
+                                        Subjects.context(each).equals(Subjects.context(subject)))
+                                .toList());
+    }
+
+    private boolean isLiveIn(String subject, Object id) {
         var versions = subjects.computeIfAbsent(subject, this::versionsOf);
         while (!versions.ids().contains(id) && !versions.unread().isEmpty()) {
             versions.ids().addAll(download().idsOf(versions.name(), versions.unread().getLast()));

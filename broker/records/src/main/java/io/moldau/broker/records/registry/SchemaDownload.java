@@ -55,6 +55,31 @@ final class SchemaDownload {
                                 integer(field(body, "id"), "schema id")));
     }
 
+    /// Returns the subjects that serializers use in place of `TOPIC-key` or `TOPIC-value`.
+    List<String> associatedWith(String subject) {
+        var name = Subjects.withoutContext(subject);
+        int hyphen = name.lastIndexOf('-');
+        if (!name.matches("[a-zA-Z0-9._-]+-(key|value)")
+                || name.equals("-" + name.substring(hyphen))) {
+            return List.of(); // In the route, a hyphen stands for all topics.
+        }
+        try {
+            return list(
+                            "associations/resources/-/%s?associationType=%s"
+                                    .formatted(
+                                            segment(name.substring(0, hyphen)),
+                                            name.substring(hyphen + 1)))
+                    .stream()
+                    .map(each -> text(field(each, "subject"), "subject"))
+                    .distinct()
+                    .toList();
+        } catch (RegistryUnavailableException unavailable) {
+            throw unavailable;
+        } catch (SchemaLookupException _) {
+            return List.of(); // Most registries lack the route.
+        }
+    }
+
     /// Returns the versions of a subject that are not deleted, in ascending order.
     List<Integer> versionNumbers(String subject) {
         return list("subjects/%s/versions".formatted(segment(subject))).stream()

@@ -58,7 +58,11 @@ public final class RegistryChecks {
 
         @Override
         public boolean isIn(String name) {
-            var subject = registry.resolveAlias(name);
+            return isLiveIn(registry.resolveAlias(name))
+                    || registry.associatedWith(name).anyMatch(this::isLiveIn);
+        }
+
+        private boolean isLiveIn(String subject) {
             for (var id : ids) {
                 if (registry.isLiveIn(subject, id)) {
                     return true;

@@ -107,6 +107,7 @@ final class ConfigJson {
         var json = new LinkedHashMap<String, Object>();
         settings.toBuilder()
                 .clearMode()
+                .clearAssociations()
                 .getAllFields()
                 .forEach((field, value) ->
                         json.put(

@@ -123,7 +123,9 @@ public final class RegistryApi implements LocalRegistry {
                     ? SchemaStore.noMajority()
                     : rejection;
         }
-        if (request.store().mayLag() && result instanceof Iterable) {
+        if (result instanceof RouteTable.Lagging(var list)) {
+            result = list;
+        } else if (request.store().mayLag() && result instanceof Iterable) {
             throw SchemaStore.noMajority();
         }
         request.memory().addResponse(ResponseSize.heapBytesOf(result));

@@ -32,6 +32,9 @@ final class RouteTable {
         }
     }
 
+    /// A list that serializers need, and that is therefore also returned without a majority.
+    record Lagging(List<?> list) {}
+
     record Match(Route route, Map<String, String> parameters) {}
 
     private final List<Route> routes = new ArrayList<>();
@@ -41,6 +44,7 @@ final class RouteTable {
         SubjectRoutes.addTo(this);
         SettingRoutes.addTo(this);
         ContextRoutes.addTo(this);
+        AssociationRoutes.addTo(this);
         ImportRoutes.addTo(this);
         add("GET /", _ -> Map.of());
         add("POST /", _ -> Map.of());
@@ -67,17 +71,10 @@ final class RouteTable {
                                         "commitId",
                                         BuildInfo.commit())));
         add("GET /v1/metadata/deployment", _ -> Map.of("attributes", List.of()));
-        // Serializers ask for a topic's associations before they use its name for the subject.
-        add("GET /associations/subjects/{subject}", _ -> List.of());
-        add("GET /associations/resources/{id}", _ -> List.of());
-        add("GET /associations/resources/{namespace}/{name}", _ -> List.of());
         reject(
-                "associations",
-                "POST /associations",
+                "batches of associations",
                 "POST /associations:batchGet",
-                "POST /associations:batchMutate",
-                "PUT /associations/resources/{id}",
-                "DELETE /associations/resources/{id}");
+                "POST /associations:batchMutate");
         reject(
                 "editing the tags in a schema's text",
                 "POST /subjects/{subject}/versions/{version}/tags");

@@ -38,6 +38,11 @@ final class SchemaBody {
 
     /// @param isRegistration whether the ID and the version count, and the text may be missing
     static SchemaRequest parse(Request request, JsonNode json, boolean isRegistration) {
+        return parse(request, json, request.flag("normalize"), isRegistration);
+    }
+
+    static SchemaRequest parse(
+            Request request, JsonNode json, boolean normalizes, boolean isRegistration) {
         if (!json.path("schemaTagsToAdd").isEmpty()
                 || !json.path("schemaTagsToRemove").isEmpty()
                 || json.path("propagateSchemaTags").asBoolean()) {
@@ -70,7 +75,7 @@ final class SchemaBody {
                 references(json),
                 contract,
                 request.client().library(),
-                request.flag("normalize"),
+                normalizes,
                 id,
                 version,
                 id == null ? null : Request.parseGuid(json.path("guid").asText()).orElse(null));

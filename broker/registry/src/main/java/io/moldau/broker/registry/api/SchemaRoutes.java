@@ -112,7 +112,10 @@ final class SchemaRoutes {
                                         || Contracts.rules(found.schema().contract().getRuleSet())
                                                 .anyMatch(rule -> rule.getType().equals(ruleType)));
         var page =
-                request.page(needsAssociation(request) ? Stream.<Found>empty() : all, LISTED_MAX);
+                request.page(
+                        all.filter(found -> AssociationRoutes.selects(request, found.subject())),
+                        LISTED_MAX);
+        var associations = AssociationRoutes.bySubject(request, page.stream().map(Found::subject));
         var renderer = new SchemaJson(request);
         var texts = page.stream().map(found -> renderer.text(found.schema(), registry)).toList();
         return new RenderedList(
@@ -123,14 +126,10 @@ final class SchemaRoutes {
                     if (aliases.containsKey(found.subject())) {
                         json.put("aliases", aliases.get(found.subject()));
                     }
+                    if (!associations.getOrDefault(found.subject(), List.of()).isEmpty()) {
+                        json.put("associations", associations.get(found.subject()));
+                    }
                     return json;
                 });
-    }
-
-    /// Returns true if the request selects only subjects that have an association, which none has.
-    private static boolean needsAssociation(Request request) {
-        return Stream.of("resourceType", "associationType", "lifecycle")
-                        .anyMatch(request.query()::has)
-                && !request.query().all("lifecycle").contains("NONE");
     }
 }

@@ -65,10 +65,12 @@ final class SettingRoutes {
     private static Object deleteConfig(Request request) {
         var former =
                 request.changes(request.scope())
-                        .alterConfig(settings ->
-                                settings.hasMode()
-                                        ? Settings.newBuilder().setMode(settings.getMode())
-                                        : Settings.newBuilder());
+                        .alterConfig(settings -> {
+                            var kept =
+                                    Settings.newBuilder()
+                                            .addAllAssociations(settings.getAssociationsList());
+                            return settings.hasMode() ? kept.setMode(settings.getMode()) : kept;
+                        });
         return config(former.toBuilder(), request, RegistryError.SUBJECT_NOT_FOUND);
     }
 

@@ -64,10 +64,15 @@ public record SchemaReader(SchemaStore store, Access access) {
         return identify(registry -> locate(registry, id, registry.resolveAlias(scope)), id);
     }
 
-    /// Prefers a context in which the subject has the ID.
+    /// Prefers a context in which the subject, or one that its topic is associated with, has the
+    /// ID.
     private static Set<SchemaId> locate(SchemasImage registry, int id, String scope) {
         var context =
-                inContexts(registry, scope)
+                Stream.concat(
+                                inContexts(registry, scope),
+                                Contexts.of(scope).isEmpty()
+                                        ? registry.associatedWith(scope).map(registry::subject)
+                                        : Stream.empty())
                         .filter(subject -> has(subject, id))
                         .findFirst()
                         .map(subject -> Contexts.of(subject.name()))

@@ -199,9 +199,11 @@ public final class SchemaStore {
         if (await(submitted) instanceof Outcome.Rejected(var error, var message)) {
             throw (error == RegistryDecisions.REFERENCED
                             ? RegistryError.REFERENCE_EXISTS
-                            : error.exception() instanceof RetriableException
-                                    ? RegistryError.BUSY
-                                    : RegistryError.NOT_PERMITTED)
+                            : error == RegistryDecisions.ASSOCIATED
+                                    ? RegistryError.SUBJECT_ASSOCIATED
+                                    : error.exception() instanceof RetriableException
+                                            ? RegistryError.BUSY
+                                            : RegistryError.NOT_PERMITTED)
                     .with(message);
         }
         return outcome;

@@ -131,6 +131,11 @@ class RegistrationTest implements MetadataStore, Clock {
                         () -> send("PUT", "/config/a", "{'validateNewSchemas':false}"),
                         () -> send("PUT", "/mode/:.__GLOBAL:", "{'mode':'READONLY'}"),
                         () -> send("PUT", "/schemas/max-id?subject=:.dev:", "{'maxId':5}"),
+                        () ->
+                                send(
+                                        "POST",
+                                        "/associations",
+                                        "{'resourceName':'t','resourceNamespace':'n','resourceId':'i','associations':[{'subject':'a'}]}"),
                         () -> send("DELETE", "/contexts/.dev", ""))) {
             assertThatThrownBy(request::run).hasMessageContaining("upgrade finalize");
         }
