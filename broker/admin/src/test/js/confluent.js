@@ -31,6 +31,12 @@ const field = (name, number, type, typeName) => ({
 
 const isEvolved = action === "evolve";
 
+/** Apicurio has no metadata. Elsewhere, a serializer selects its version by them. */
+const isApicurio = url?.includes("/ccompat/");
+const release = { release: String(action) };
+const contract = isApicurio ? {} : { metadata: { properties: release } };
+const selection = isApicurio ? { useLatestVersion: true } : { useLatestWithMetadata: release };
+
 /** The compiled form of the Protobuf schemas below. */
 const types = buf.createFileRegistry(
   buf.fromJson(FileDescriptorSetSchema, {
@@ -123,11 +129,11 @@ if (action !== "read") {
     if (!registersItself) {
       await client.register(subject, { schemaType, schema: customer });
       const references = [{ name: reference, subject, version: 1 }];
-      await client.register(`${topic}-value`, { schemaType, schema: order, references });
+      await client.register(`${topic}-value`, { schemaType, schema: order, references, ...contract });
     }
     const serializer = new Serializer(client, VALUE, {
       ...naming,
-      useLatestVersion: !registersItself,
+      ...(registersItself ? {} : selection),
       autoRegisterSchemas: registersItself,
       validate: true,
       registry: types,
@@ -143,7 +149,7 @@ if (action !== "read") {
     const topic = /** @type {keyof typeof FORMATS} */ (argument.slice(0, argument.indexOf("=")));
     const bytes = Buffer.from(argument.slice(topic.length + 1), "base64");
     const deserializer = new FORMATS[topic].Deserializer(client, VALUE, { ...naming, validate: true });
-    if (url?.includes("/ccompat/")) {
+    if (isApicurio) {
       // The client cannot parse a .proto file, and Apicurio returns no compiled descriptors.
       deserializer.toFileDesc = () => Order.file;
     }
