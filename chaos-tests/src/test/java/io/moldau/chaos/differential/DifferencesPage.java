@@ -9,18 +9,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
-/// Generates `docs/reference/differences.md` from [IntendedDifferences].
+/// Generates `docs/reference/differences.md` from [IntendedDifferences] and [RegistryDifferences].
 final class DifferencesPage {
     private static final String HEADER =
             """
             # Differences from Apache Kafka
 
-            This page is generated from `IntendedDifferences`; change it there.
+            This page is generated from `IntendedDifferences` and `RegistryDifferences`; change it there.
 
             Every build sends the same random requests to Apache Kafka 4.4.0 and to Moldau, and compares the
             responses field by field, except for ids and times. The differences below are intended; any other
             difference is a bug.
-            [apis.md](apis.md#unsupported-apis) lists the unsupported APIs.
+            [apis.md](apis.md#unsupported-apis) lists the unsupported APIs. The [schema registry](#schema-registry) is compared with Confluent's.
 
             Where Kafka's result depends on chance, Moldau always returns one of the possible results: it names a
             broker as the controller, a share fetch can acquire the records that it releases, the records of a
@@ -71,7 +71,7 @@ final class DifferencesPage {
                 .distinct()
                 .sorted()
                 .forEach(text::append);
-        return text.toString();
+        return text + RegistryDifferences.TEXT;
     }
 
     /// Names the APIs of a pair only if they are not all of the entry's.
