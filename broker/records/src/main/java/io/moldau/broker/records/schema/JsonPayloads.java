@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -51,11 +52,12 @@ final class JsonPayloads {
         return TEXT_FACTOR * bytes + TOKEN_BYTES * Math.min(bytes, TOKENS_MAX);
     }
 
-    /// Unlike a payload, a schema may repeat a name.
+    /// Unlike a payload, a schema may repeat a name, and have `NaN`.
     static JsonNode parseSchema(String text) {
         try {
             return MAPPER.reader()
                     .without(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+                    .with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
                     .with(JsonNodeFactory.instance)
                     .readTree(text);
         } catch (JsonProcessingException malformed) {

@@ -12,7 +12,6 @@ import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.annotation.Annotations;
 import com.networknt.schema.path.PathType;
 import io.moldau.broker.records.value.CodecException;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class JsonSchemaValidator {
     /// The base of relative references.
     private static final String BASE = "registry://schema/";
-
-    private static final String DIALECT = "$schema";
 
     private final JsonPatterns patterns = new JsonPatterns();
     private final com.networknt.schema.Schema schema;
@@ -56,25 +53,13 @@ final class JsonSchemaValidator {
         }
     }
 
-    /// As in Confluent's clients, a schema of an unknown draft is one of draft 7.
     private JsonNode read(String text) {
         var tree = JsonPayloads.parseSchema(text);
-        if (tree instanceof ObjectNode object && object.has(DIALECT)) {
-            var path = withoutScheme(object.path(DIALECT).asText());
-            object.put(
-                    DIALECT,
-                    Arrays.stream(SpecificationVersion.values())
-                            .filter(draft -> withoutScheme(draft.getDialectId()).equals(path))
-                            .findFirst()
-                            .orElse(SpecificationVersion.DRAFT_7)
-                            .getDialectId());
+        if (tree instanceof ObjectNode root) {
+            JsonSchemaRepairs.apply(root, text);
         }
         patterns.preload(tree);
         return tree;
-    }
-
-    private static String withoutScheme(String dialect) {
-        return dialect.replaceAll("^https?:|#$", "");
     }
 
     /// The library resolves a relative name against the `$id` of the schema that refers to it.

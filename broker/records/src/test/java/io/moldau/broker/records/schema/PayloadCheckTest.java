@@ -161,6 +161,26 @@ class PayloadCheckTest {
         assertThat(String.valueOf(violation)).doesNotContain("secret");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    {'definitions': {'unused': {'$ref': '#/nowhere'}, 'note': 'a text'}, 'items': {'type': 'integer'}}
+                    {'definitions': {'a': {'type': 'integer'}}, 'items': {'$ref': '#/$defs/a'}}
+                    {'definitions': {'a': {'type': 'integer'}}, 'items': {'$ref': '#/definitions/a', 'required': true}}
+                    {'items': {'id': 'item', 'type': 'integer'}}
+                    {'id': ':[', '$defs': [], 'items': {'type': 'integer'}}
+                    {'$schema': 'http://json-schema.org/draft-04/schema#', 'if': 1, 'items': {'type': 'integer'}}
+                    {'default': NaN, 'items': {'type': 'integer'}}
+                    {'items': {'type': 'integer'}}}
+                    """)
+    void appliesTheIrregularJsonSchemasThatTheRegistryAccepts(String schema) {
+        assertThat(checkJson(schema, "[1]")).isNull();
+        assertVerdict(checkJson(schema, "['a']"), "0", "integer expected");
+    }
+
     @Test
     void acceptsExactlyTheStringsThatJavaDecodes() {
         var check = compile(DataFormat.AVRO, "'string'");
@@ -168,7 +188,7 @@ class PayloadCheckTest {
         var payload = ByteBuffer.allocate(5).put(0, (byte) 8);
         for (int first = 0; first < 0x100; first++) {
             for (int i = 0; i < edges.length * 9; i++) {
-                int rest = edges[i / 9] << 16 | 0x60 * (i % 3) << 8 | 0x60 * (i / 3 % 3) | 0x2020;
+                int rest = (edges[i / 9] << 16) + 0x6000 * (i % 3) + 0x60 * (i / 3 % 3) + 0x2020;
                 payload.putInt(1, first << 24 | rest);
 
                 assertThat(check.check(payload, payload) == null)
