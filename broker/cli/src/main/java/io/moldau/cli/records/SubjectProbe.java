@@ -1,9 +1,11 @@
 package io.moldau.cli.records;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.moldau.broker.admin.json.JsonReader;
+import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
-import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
-import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.cli.common.CliErrors;
@@ -13,6 +15,7 @@ import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
@@ -85,14 +88,17 @@ final class SubjectProbe {
             if (!envelopes.isMoldau(broker)) {
                 return Optional.of(NONE);
             }
-            var route = ApiRoutes.TOPIC_SUBJECTS;
-            var request =
-                    PageRequest.newBuilder()
-                            .setMethod("GET")
-                            .setTarget(RequestBinding.target(route, new TopicRequest(topic)));
-            var page = envelopes.send(broker, request.build(), PageResponse.parser());
+            // Initializing ApiRoutes for its TOPIC_SUBJECTS would take longer than the request.
+            var target =
+                    ApiRoutes.PREFIX + "/topics/" + URLEncoder.encode(topic, UTF_8) + "/subjects";
+            var request = PageRequest.newBuilder().setMethod("GET").setTarget(target).build();
+            var page = envelopes.send(broker, request, PageResponse.parser());
             return page.getStatus() == 200
-                    ? Optional.of(route.readResponse(page.getBody().toByteArray()))
+                    ? Optional.of(
+                            (TopicSubjects)
+                                    JsonReader.readResponse(
+                                            JsonType.of(TopicSubjects.class),
+                                            page.getBody().toByteArray()))
                     : Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

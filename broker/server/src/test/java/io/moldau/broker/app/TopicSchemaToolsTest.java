@@ -251,7 +251,7 @@ class TopicSchemaToolsTest {
         int deleted = registry.add("old-value", record("a", "b?"), "");
         int foreign = registry.add("foreign-value", record("c"), "");
         registry.send("DELETE /subjects/old-value/versions/2");
-        registry.add("new-value", record("a"), "");
+        registry.send("PUT /config/new-value", "{'alias':'old-value'}");
         NODES.clients().createTopic(new NewTopic("new", 1, (short) 1).configs(VALIDATED));
         var guid =
                 UUID.fromString(
