@@ -305,7 +305,9 @@ final class RegistryCopy {
             if (lastId < maxId) {
                 notices.add(
                         "The source has assigned ids up to %s%s, and the target cannot reserve them. It may assign those that were not copied again."
-                                .formatted(maxId, context.isEmpty() ? "" : " in the context " + context));
+                                .formatted(
+                                        maxId,
+                                        context.isEmpty() ? "" : " in the context " + context));
             }
             if (origin != null && !reserves(origin, path, lastId)) {
                 report(

@@ -147,6 +147,19 @@ class RegistryContractsTest {
     }
 
     @Test
+    void anAliasDoesNotHideAVersionThatASchemaRefersTo() {
+        client.add("former", PART.formatted("referred"), "");
+        client.add("successor", PART.formatted("different"), "");
+        client.add("user-of-former", "['Part']", PART_REFERENCE.formatted("former"));
+
+        client.send("PUT /config/former", "{'alias':'successor'}");
+
+        assertThat(client.send("GET /subjects/former/versions/1?deleted=true"))
+                .contains("referred");
+        assertThat(client.send("GET /subjects/former/versions/latest")).contains("different");
+    }
+
+    @Test
     void aVersionInheritsMergesAndIsFoundByItsMetadataAndRules() {
         client.send(
                 "PUT /config/merged",

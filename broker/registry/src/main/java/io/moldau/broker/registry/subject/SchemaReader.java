@@ -279,7 +279,9 @@ public record SchemaReader(SchemaStore store, Access access) {
                                 && access.mayRead(List.of(name), local)
                         ? local
                         : store.current();
-        var target = registry.resolveAlias(subject);
+        // An alias must not change how the schemas that refer to a version are read.
+        var target =
+                registry.referrers().get(name).isEmpty() ? registry.resolveAlias(subject) : subject;
         if (!target.equals(subject)) {
             access.requireRead(name, registry);
         }
