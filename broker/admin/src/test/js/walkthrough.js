@@ -233,8 +233,8 @@ step("a record is encoded with the topic's schema", async () => {
   await fill({ Value: '{"pages":12}', "Value encoding": "auto" });
   await submit("Produce", /moldau produce drafts --format json(?!.*--value-format)/);
   await listsRecords(4);
-  await expand('{"pages":12}');
-  await press("Edit a copy", records.first());
+  const encoded = await expand('"pages"');
+  await press("Edit a copy", encoded);
   assert.equal(await dialog.getByLabel("Value encoding").inputValue(), "avro");
   await page.keyboard.press("Escape");
 });
