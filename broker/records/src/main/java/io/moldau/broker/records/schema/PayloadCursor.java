@@ -119,6 +119,10 @@ final class PayloadCursor implements AutoCloseable {
         var text = bytes;
         int at = position;
         int textEnd = at + require(length);
+        position = textEnd;
+        if (length >= Long.BYTES && isAscii(text, at, textEnd)) {
+            return;
+        }
         while (at < textEnd) {
             if (textEnd - at >= Long.BYTES && (text.getLong(at) & NON_ASCII) == 0) {
                 at += Long.BYTES;
@@ -126,7 +130,17 @@ final class PayloadCursor implements AutoCloseable {
                 at = text.get(at) >= 0 ? at + 1 : afterSequence(text, at, textEnd);
             }
         }
-        position = textEnd;
+    }
+
+    /// Tests at least eight bytes. The last word overlaps the others, which saves a loop for the
+    /// rest.
+    private static boolean isAscii(ByteBuffer text, int from, int to) {
+        int lastAt = to - Long.BYTES;
+        long bits = text.getLong(lastAt);
+        for (int at = from; at < lastAt; at += Long.BYTES) {
+            bits |= text.getLong(at);
+        }
+        return (bits & NON_ASCII) == 0;
     }
 
     private static int afterSequence(ByteBuffer text, int at, int textEnd) {

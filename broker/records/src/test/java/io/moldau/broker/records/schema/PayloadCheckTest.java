@@ -198,6 +198,19 @@ class PayloadCheckTest {
     }
 
     @Test
+    void findsAnInvalidByteAnywhereInAString() {
+        var check = compile(DataFormat.AVRO, "'string'");
+        for (int length = 1; length <= 25; length++) {
+            var payload = ByteBuffer.allocate(1 + length).put(0, (byte) (2 * length));
+            assertThat(check.check(payload, payload)).isNull();
+            for (int at = 1; at <= length; at++) {
+                assertThat(check.check(payload, payload.put(at, (byte) 0xff))).isNotNull();
+                payload.put(at, (byte) 0);
+            }
+        }
+    }
+
+    @Test
     void acceptsAvroBytesWithoutALength() {
         assertThat(check(compile(DataFormat.AVRO, "'bytes'"), "ffff")).isNull();
     }
