@@ -105,13 +105,15 @@ final class SequencedSender {
         throw ApiException.of(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, null);
     }
 
-    /// Returns no error, `OUT_OF_ORDER_SEQUENCE_NUMBER` or `MESSAGE_TOO_LARGE`, and throws all
-    /// others.
+    /// Returns no error, `OUT_OF_ORDER_SEQUENCE_NUMBER`, `MESSAGE_TOO_LARGE` or, for several
+    /// records, `INVALID_RECORD`. Throws all others.
     private Errors append(int count) {
         for (var codec : count == 1 ? CODECS : CODECS.subList(0, 1)) {
             var error =
                     new ClusterRequests(cluster)
-                            .toLeader(partition, leader -> produce(leader, encode(count, codec)));
+                            .toLeader(
+                                    partition,
+                                    leader -> produce(leader, encode(count, codec), count));
             if (error != Errors.MESSAGE_TOO_LARGE) {
                 return error;
             }
@@ -140,7 +142,7 @@ final class SequencedSender {
                 records);
     }
 
-    private Errors produce(int leader, MemoryRecords records) {
+    private Errors produce(int leader, MemoryRecords records, int count) {
         var data =
                 new ProduceRequestData.PartitionProduceData()
                         .setIndex(partition.partition())
@@ -159,6 +161,9 @@ final class SequencedSender {
                         .partitionResponses()
                         .getFirst();
         var error = Errors.forCode(response.errorCode());
+        if (error == Errors.INVALID_RECORD && count > 1) {
+            return error;
+        }
         return switch (error) {
             case NONE, OUT_OF_ORDER_SEQUENCE_NUMBER, MESSAGE_TOO_LARGE -> error;
             case RECORD_LIST_TOO_LARGE -> Errors.MESSAGE_TOO_LARGE;

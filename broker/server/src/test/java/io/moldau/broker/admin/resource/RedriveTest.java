@@ -23,6 +23,7 @@ import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -249,6 +250,27 @@ class RedriveTest {
 
         assertThat(read("dlq.traced", 0, 0).getFirst().headers()).startsWith(trace);
         assertThat(read("traced", 0, 1).getFirst().headers()).containsExactly(trace);
+    }
+
+    @Test
+    void aRedriveStopsAtTheRecordThatFailsValidationButItsDeadLetterIsNotValidated()
+            throws Exception {
+        create("checked", true, Map.of());
+        var validate =
+                "topics alter %s -c confluent.value.schema.validation=%s -b " + nodes.bootstrap();
+        CommandResult.of(validate.formatted("dlq.checked", true)).assertSuccess();
+        produce("checked", 0, Arrays.asList(null, "plain text", null));
+        rejectAll("checked", 3);
+        CommandResult.of(validate.formatted("checked", true)).assertSuccess();
+
+        var stopped = redrive("checked");
+
+        assertThat(stopped.text())
+                .contains("offset 1 of checked-0", "does not start with a schema id");
+        assertThat(end("checked", 0)).isEqualTo(4);
+        CommandResult.of(validate.formatted("checked", false)).assertSuccess();
+        redrive("checked").assertSuccess();
+        assertThat(values("checked", 0, 3)).containsExactly(null, "plain text", null);
     }
 
     @Test
