@@ -29,18 +29,27 @@ def idempotent():
     producer.flush(60)
 
 
+def commits(producer, numbers, bad=None):
+    producer.begin_transaction()
+    send(producer, numbers, bad)
+    try:
+        producer.commit_transaction(60)
+        return True
+    except KafkaException as failure:
+        if not failure.args[0].txn_requires_abort():
+            raise
+        producer.abort_transaction(60)
+        return False
+
+
 def transactional():
     producer = Producer({**SETTINGS, "transactional.id": TOPIC})
     producer.init_transactions(60)
-    for numbers, bad in ((range(3), 1), (range(3, 6), None), (range(6, 9), 8), (range(9, 12), None)):
-        producer.begin_transaction()
-        send(producer, numbers, bad)
-        try:
-            producer.commit_transaction(60)
-        except KafkaException as failure:
-            if not failure.args[0].txn_requires_abort():
-                raise
-            producer.abort_transaction(60)
+    for first, bad in ((0, 1), (6, 8)):
+        assert not commits(producer, range(first, first + 3), bad)
+        # librdkafka skips the sequences of a rejected batch, and gets a new epoch only with the next abort.
+        valid = range(first + 3, first + 6)
+        assert commits(producer, valid) or commits(producer, valid)
 
 
 {"idempotent": idempotent, "transactional": transactional}[KIND]()

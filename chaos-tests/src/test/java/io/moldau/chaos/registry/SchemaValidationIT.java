@@ -78,7 +78,7 @@ class SchemaValidationIT {
         var outcomes = librdkafka("transactional");
 
         assertThat(outcomes)
-                .filteredOn(line -> !line.endsWith("stored"))
+                .filteredOn(line -> line.contains("INVALID"))
                 .containsExactlyInAnyOrder(
                         "0 _INVALID_DIFFERENT_RECORD",
                         "1 INVALID_RECORD",

@@ -10,6 +10,7 @@ import io.moldau.log.batch.BatchValidationError;
 import io.moldau.log.batch.BatchValidationError.RecordError;
 import io.moldau.log.batch.RecordCursor;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -197,7 +198,13 @@ public final class BatchValidation {
             return !isDone ? UNFINISHED : isUndecided ? NO_QUORUM : null;
         }
         int count = findings.counts().values().stream().mapToInt(Integer::intValue).sum();
-        return BatchValidationError.ofRecords(Errors.INVALID_RECORD, count, findings.errors());
+        // If a response has a single record error, librdkafka gives its code to all records of the
+        // batch. Clients ignore a repetition.
+        var errors =
+                count == 1 && nextIndex > 1
+                        ? Collections.nCopies(2, findings.errors().getFirst())
+                        : findings.errors();
+        return BatchValidationError.ofRecords(Errors.INVALID_RECORD, count, errors);
     }
 
     /// Reports the invalid records, unless the batch is a duplicate or has failed for another

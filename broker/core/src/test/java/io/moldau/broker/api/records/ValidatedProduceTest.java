@@ -194,7 +194,7 @@ class ValidatedProduceTest {
         assertThat(quick.join().baseOffset()).isZero();
         assertThat(slow.join().recordErrors())
                 .extracting(BatchIndexAndErrorMessage::batchIndex)
-                .containsExactly(2);
+                .containsExactly(2, 2); // librdkafka needs the repetition.
         assertThat(checked).containsExactly("slow", "quick", "slow", "bad");
     }
 
