@@ -60,7 +60,7 @@ public final class ValidationBenchmark implements Callable<Integer> {
             names = "--duration",
             paramLabel = "SECONDS",
             description = "The time of the other rounds.")
-    private int durationSeconds = 100;
+    private int durationSeconds = 85;
 
     @Option(names = "--records", paramLabel = "N", description = "The records of a round.")
     private int records = 200_000;
