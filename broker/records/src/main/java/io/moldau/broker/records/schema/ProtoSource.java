@@ -28,6 +28,13 @@ public record ProtoSource(ProtoFileElement element, boolean hasComments, boolean
                 hasGroups ? ProtoGroups.replace(parsed) : parsed, !code.equals(text), hasGroups);
     }
 
+    /// Applies the limits of a text without parsing it.
+    ///
+    /// @throws IllegalArgumentException if one is exceeded
+    public static void checkLimits(String text) {
+        var _ = withoutComments(text, new ProtoLimits());
+    }
+
     /// Returns the text with spaces for its comments, for which the parser needs quadratic time.
     private static String withoutComments(String text, ProtoLimits limits) {
         var chars = text.toCharArray();

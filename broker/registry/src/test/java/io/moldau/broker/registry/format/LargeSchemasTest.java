@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.moldau.broker.registry.subject.SchemaFormats;
 import io.moldau.env.Clock;
 import io.moldau.proto.registry.SchemaType;
+import io.moldau.testing.Tier;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -146,6 +148,19 @@ class LargeSchemasTest {
                         SchemaFormats.parse(
                                 SchemaType.AVRO, text, new LinkedHashMap<>(), afterLooks(10)))
                 .isInstanceOf(CheckLimitException.class);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aProtobufSchemaIsRejectedIfItsCanonicalTextCouldNotBeParsed() {
+        var fields = repeated(10_001, "optional bool a@ = 2@;").replace(",", "");
+        var schema =
+                parse(
+                        SchemaType.PROTOBUF,
+                        "message A { extensions 1 to max; } extend A { %s }".formatted(fields));
+
+        assertThatThrownBy(() -> schema.validate(true, TestSchemas.deadline()))
+                .hasMessageContaining("more than 10000 blocks");
     }
 
     @Test

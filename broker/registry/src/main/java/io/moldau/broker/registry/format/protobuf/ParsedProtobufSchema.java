@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.moldau.broker.records.schema.ProtoLinker;
+import io.moldau.broker.records.schema.ProtoSource;
 import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.Incompatibility;
@@ -184,6 +185,7 @@ public final class ParsedProtobufSchema implements ParsedSchema {
     private String confluentText() {
         try {
             var normalized = compiled.print(Style.CONFLUENT);
+            checkLimits(normalized);
             return normalized.length() <= STORED_CHARS_MAX ? normalized : "";
         } catch (InvalidSchemaException _) {
             return "";
@@ -209,6 +211,22 @@ public final class ParsedProtobufSchema implements ParsedSchema {
                             : Optional.empty();
             default -> Optional.empty();
         };
+    }
+
+    /// The stored text must stay readable, and it can have more blocks and longer names than the
+    /// one that was sent.
+    @Override
+    public void validate(boolean isStrict, Deadline deadline) {
+        checkLimits(canonicalText());
+    }
+
+    private static void checkLimits(String printed) {
+        try {
+            ProtoSource.checkLimits(printed);
+        } catch (IllegalArgumentException exceeded) {
+            throw InvalidSchemaException.of(
+                    "The Protobuf schema's canonical text is too large", exceeded);
+        }
     }
 
     @Override
