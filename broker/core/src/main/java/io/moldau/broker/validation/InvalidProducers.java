@@ -73,7 +73,7 @@ public final class InvalidProducers {
                     .addKeyValue("principal", producer.principal())
                     .addKeyValue("host", producer.host())
                     .addKeyValue("clientId", producer.clientId())
-                    .addKeyValue("reason", first.message())
+                    .addKeyValue("reason", first.summary())
                     .log(
                             isRejected
                                     ? "rejected records that fail schema validation"

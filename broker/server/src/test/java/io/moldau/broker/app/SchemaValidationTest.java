@@ -313,6 +313,36 @@ class SchemaValidationTest {
         assertThat(invalidProducers(nodes.api(1).login("auditor", TestNodes.PASSWORD))).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"{'ann@example.org': 'x'}", "{'ann@example.org': 1, 'ann@example.org': 1}"})
+    void onlyTheProducerGetsTheNamesOfAJsonObjectsMembers(String json) throws IOException {
+        var topic = "json" + json.length();
+        nodes.clients()
+                .createTopic(
+                        new NewTopic(topic, 1, (short) 1)
+                                .configs(Map.of(VALUE_VALIDATION, "true")));
+        int id =
+                registry.add(
+                        topic + "-value",
+                        "{'additionalProperties':{'type':'integer'}}",
+                        ",'schemaType':'JSON'");
+
+        var error =
+                errorOf(
+                        topic,
+                        new SimpleRecord(value(id, json.replace('\'', '"').chars().toArray())));
+
+        assertThat(error).contains("ann@example.org");
+        assertThat(invalidProducers(api))
+                .filteredOn(each -> each.topic().equals(topic))
+                .singleElement()
+                .extracting(InvalidProducer::reason)
+                .asString()
+                .containsAnyOf("rule: #/additionalProperties/type.", "repeats")
+                .doesNotContain("ann@");
+    }
+
     @Test
     void onlyAClientWithTheRightsOfALinkCanWriteAsOne() throws IOException {
         createTopic("linked", Map.of());

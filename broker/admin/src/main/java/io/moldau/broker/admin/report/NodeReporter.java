@@ -208,7 +208,7 @@ public final class NodeReporter {
                                         each.rejected(),
                                         each.stored(),
                                         each.lastAtMs(),
-                                        each.last().message()))
+                                        each.last().summary()))
                         .toList());
     }
 

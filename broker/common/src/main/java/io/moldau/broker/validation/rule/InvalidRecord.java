@@ -7,9 +7,15 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @param part `key` or `value`
 /// @param field a path such as `items.0.price`; empty if the part is invalid as a whole
-/// @param message names the part and the field
+/// @param message names the part and the field, for those who have the record
+/// @param summary for all others, and for the log: it has nothing that the record has supplied
 @NullMarked
-public record InvalidRecord(String part, Cause cause, String field, String message) {
+public record InvalidRecord(
+        String part, Cause cause, String field, String message, String summary) {
+    public InvalidRecord(String part, Cause cause, String field, String message) {
+        this(part, cause, field, message, message);
+    }
+
     public enum Cause {
         /// Neither the bytes nor a header name a schema.
         NO_SCHEMA_ID,

@@ -97,7 +97,8 @@ final class JsonSchemaValidator {
             var error = firstError(JsonPayloads.parse(json), json.length());
             return error == null ? null : violationOf(error);
         } catch (InvalidPayload malformed) {
-            return malformed.violation();
+            var violation = malformed.violation();
+            return violation.withSummary(violation.cause());
         }
     }
 
@@ -137,7 +138,10 @@ final class JsonSchemaValidator {
                 path = path.getParent()) {
             invalid.in(path.getName(-1));
         }
-        return invalid.violation();
+        var summary =
+                CodecException.of(
+                        "It breaks a rule", "#" + error.getSchemaLocation().getFragment());
+        return invalid.violation().withSummary(String.valueOf(summary.getMessage()));
     }
 
     /// Stops at the first error, except within alternatives.

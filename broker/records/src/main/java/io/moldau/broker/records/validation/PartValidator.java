@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.WireFormat;
 import io.moldau.broker.records.schema.PayloadCheck;
+import io.moldau.broker.records.schema.Violation;
 import io.moldau.broker.validation.rule.InvalidRecord;
 import io.moldau.broker.validation.rule.InvalidRecord.Cause;
 import io.moldau.broker.validation.rule.ValidationRule;
@@ -103,16 +104,20 @@ final class PartValidator {
         }
         var check = schema.check();
         if (check.memoryBytes(bytes.remaining()) > memoryBytesMax) {
-            return invalid(Cause.TOO_LARGE, "", "is too large for the memory of the check.");
+            return invalid(Cause.TOO_LARGE, "is too large for the memory of the check.");
         }
         var violation = check.check(selector, bytes);
-        return violation == null
-                ? null
-                : invalid(
-                        Cause.PAYLOAD,
-                        violation.field(),
-                        "does not match the schema %s. %s"
-                                .formatted(schema.id(), violation.message()));
+        return violation == null ? null : mismatch(schema, violation);
+    }
+
+    private InvalidRecord mismatch(Named schema, Violation violation) {
+        var start = "The %s does not match the schema %s. ".formatted(part.label(), schema.id());
+        return new InvalidRecord(
+                part.label(),
+                Cause.PAYLOAD,
+                violation.field(),
+                start + violation.message(),
+                start + violation.summary());
     }
 
     private Named find(boolean isGuid, long high, long low) {
@@ -153,7 +158,6 @@ final class PartValidator {
     private InvalidRecord unregistered(Named schema, String subject) {
         return invalid(
                 Cause.UNKNOWN_SCHEMA,
-                "",
                 "has the schema %s, which is not a version of the subject %s. Register it there."
                         .formatted(
                                 schema.id(),
@@ -171,7 +175,6 @@ final class PartValidator {
             withoutId =
                     invalid(
                             Cause.NO_SCHEMA_ID,
-                            "",
                             "does not start with a schema id. Use a serializer for the schema registry.");
         }
         return withoutId;
@@ -180,12 +183,10 @@ final class PartValidator {
     private InvalidRecord malformedHeader() {
         return invalid(
                 Cause.NO_SCHEMA_ID,
-                "",
                 "has neither a GUID nor an id in its header " + part.schemaHeader() + ".");
     }
 
-    private InvalidRecord invalid(Cause cause, String field, String predicate) {
-        return new InvalidRecord(
-                part.label(), cause, field, "The " + part.label() + " " + predicate);
+    private InvalidRecord invalid(Cause cause, String predicate) {
+        return new InvalidRecord(part.label(), cause, "", "The " + part.label() + " " + predicate);
     }
 }
