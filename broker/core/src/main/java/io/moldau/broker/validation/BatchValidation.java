@@ -172,10 +172,12 @@ public final class BatchValidation {
     }
 
     /// The wait only keeps a correct client from being named, and a report must not slow a client
-    /// down.
+    /// down. After a wait without a response, the client is named, so that it waits only once.
     private boolean isReportedWithoutWait() {
         return !rule.rejects()
-                && (findings != null || node.invalidProducers().contains(producer.get()));
+                && (hasAwaitedBarrier
+                        || findings != null
+                        || node.invalidProducers().contains(producer.get()));
     }
 
     /// Runs `task` on any thread, as soon as the next turn may start.

@@ -166,6 +166,18 @@ class ValidatedProduceTest {
     }
 
     @Test
+    void withoutAQuorumAReportDelaysOnlyTheFirstBatch() {
+        createTopic(Map.of(ValidationRule.MODE, ValidationRule.REPORT));
+        barrier.completeExceptionally(new IOException("no leader"));
+
+        var errors =
+                List.of(errorOf(TestBatches.batchOf("new")), errorOf(TestBatches.batchOf("new")));
+
+        assertThat(errors).containsOnly(Errors.NONE);
+        assertThat(barriers).hasValue(1);
+    }
+
+    @Test
     void aReportDoesNotDelayAClientThatIsListedAlready() {
         createTopic(Map.of(ValidationRule.MODE, ValidationRule.REPORT));
 
