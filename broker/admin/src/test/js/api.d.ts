@@ -942,6 +942,7 @@ declare namespace Api {
   interface TopicSubjects {
     hasKey: boolean;
     hasValue: boolean;
+    context: string;
   }
   interface TopicSummary {
     name: string;

@@ -1,5 +1,6 @@
 package io.moldau.cli.records;
 
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.Encoder;
 import io.moldau.broker.records.codec.RecordPart;
@@ -9,10 +10,11 @@ import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.schema.AvroBytes;
 import io.moldau.cli.common.CliException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -68,12 +70,13 @@ final class EncodingOptions {
         return formats.otherRegistry(properties).isEmpty();
     }
 
+    /// @param subjects see [Encoder#ofTopic]
     /// @param headers those of every record
     /// @param notices receives a line if the input may have been misread
     InputRecord.Encoders encoders(
             String topic,
             CachingRegistryClient registry,
-            Predicate<RecordPart> mayHaveSubject,
+            Supplier<Optional<TopicSubjects>> subjects,
             List<Header> headers,
             Consumer<String> notices) {
         Function<RecordPart, Encoder> encoderOf =
@@ -89,7 +92,7 @@ final class EncodingOptions {
                             : Encoder.ofTopic(
                                     part,
                                     schemas(registry, topic, options),
-                                    () -> mayHaveSubject.test(part),
+                                    subjects,
                                     "To send the %s without a schema, set --raw or another --%s-format."
                                             .formatted(part.label(), part.label()));
                 };

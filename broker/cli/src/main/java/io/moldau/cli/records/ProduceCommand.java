@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -189,7 +190,7 @@ public final class ProduceCommand extends MoldauCommand {
                     encoding.encoders(
                             topic,
                             registry,
-                            part -> probe == null || probe.mayHaveSubject(part),
+                            probe == null ? Optional::empty : probe::subjects,
                             commonHeaders,
                             this::printNotice);
             client.checkConnection(properties);

@@ -6,7 +6,6 @@ import io.moldau.broker.admin.json.JsonReader;
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.route.ApiRoutes;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.ClientOptions;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// thread-safe.
 @NullMarked
 final class SubjectProbe {
-    private static final TopicSubjects NONE = new TopicSubjects(false, false);
+    private static final TopicSubjects NONE = new TopicSubjects(false, false, "");
 
     private final ClientOptions client;
     private final Properties properties;
@@ -61,9 +60,9 @@ final class SubjectProbe {
         return response;
     }
 
-    boolean mayHaveSubject(RecordPart part) {
-        return await().map(has -> part == RecordPart.KEY ? has.hasKey() : has.hasValue())
-                .orElseGet(registry::exists);
+    /// Returns empty if only the registry can tell.
+    Optional<TopicSubjects> subjects() {
+        return await().or(() -> registry.exists() ? Optional.empty() : Optional.of(NONE));
     }
 
     private Optional<TopicSubjects> await() {

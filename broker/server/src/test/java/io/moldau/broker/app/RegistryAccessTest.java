@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import static io.moldau.broker.app.RegistryTestClient.association;
 import static io.moldau.broker.app.RegistryTestClient.body;
 import static io.moldau.broker.app.RegistryTestClient.record;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,12 +12,17 @@ import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.resource.AuditLogReader;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.cli.CommandResult;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
@@ -186,6 +192,42 @@ class RegistryAccessTest {
         assertThat(owner.send("GET /schemas?subjectPrefix=:*:&aliases=true")).isEqualTo("[]");
         assertThat(owner.send("GET /contexts")).isEqualTo("['.']");
         assertThat(owner.register(":.vault:door-value", "'int'")).startsWith("{'id'");
+    }
+
+    @Test
+    void produceSendsNoPlainTextIfTheUserMayNotReadTheTopicsSchema() throws IOException {
+        var root = anonymous.as("root");
+        root.add("locked", record("a"), "");
+        root.send("POST /associations", association("associated", "'subject':'locked'"));
+        root.send("PUT /config/aliased-value", "{'alias':'locked'}");
+        root.add("permitted-value", record("a"), "");
+        var settings = new Properties();
+        settings.putAll(nodes.clients().settings());
+        settings.compute(
+                "sasl.jaas.config", (_, login) -> login.toString().replace("root", "clerk"));
+        var file = directory.resolve("clerk.properties");
+        try (var out = Files.newOutputStream(file)) {
+            settings.store(out, null);
+        }
+
+        for (var topic : List.of("aliased", "permitted", "associated")) {
+            nodes.clients().createTopic(new NewTopic(topic, 1, (short) 1));
+            user("clerk", topic, AclOperation.WRITE);
+            var result =
+                    CommandResult.of(
+                            "produce %s -b %s --command-config %s"
+                                    .formatted(topic, InProcessNodes.address(nodes.node(1)), file),
+                            new ByteArrayInputStream("{\"a\": 1}".getBytes(UTF_8)));
+
+            var stored = nodes.clients().readValues(topic, 0);
+            if (topic.equals("permitted")) {
+                result.assertSuccess();
+                assertThat(stored).singleElement().asString().startsWith("\0");
+            } else {
+                assertThat(result.text()).as(topic).contains("Cannot read the subject", "--raw");
+                assertThat(stored).isEmpty();
+            }
+        }
     }
 
     @Test

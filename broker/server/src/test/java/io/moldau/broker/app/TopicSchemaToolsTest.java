@@ -129,6 +129,23 @@ class TopicSchemaToolsTest {
     }
 
     @Test
+    void encodesWithTheSubjectInTheContextOfTheTopic() {
+        var settings = new HashMap<>(VALIDATED);
+        settings.put(ValidationRule.CONTEXT, ".shop");
+        createTopic("scoped", settings);
+        int value = registry.add(":.shop:scoped-value", record("a", "b"), "");
+        int key = registry.add(":.shop:scoped-key", "'string'", "");
+
+        run("produce scoped -k k", "{'a': 1, 'b': 2}").assertSuccess();
+        assertThat(produce(1, "scoped", "{\"a\": 1, \"b\": 2}", null).status()).isEqualTo(200);
+
+        assertThat(stored("scoped"))
+                .containsExactly(
+                        framed(key, "\2k") + ":" + framed(value, "\2\4"),
+                        "null:" + framed(value, "\2\4"));
+    }
+
+    @Test
     void rejectsInputThatDoesNotFitWithItsLineAndField() throws IOException {
         createTopic("unfit", Map.of());
         var input = file("{'a': 1}\n{'a': 'x'}\nplain\n");
@@ -222,6 +239,23 @@ class TopicSchemaToolsTest {
         assertThat(produce(1, "api", "plain", DataFormat.TEXT).status()).isEqualTo(200);
 
         assertThat(stored("api")).containsExactly("null:" + framed(id, "\2"), "null:plain");
+    }
+
+    @Test
+    void theAdminApiUsesTheSchemaThatARequestSelectsWithoutAFormat() {
+        int first = createTopic("selected", Map.of());
+        registry.add("selected-value", record("a", "b?"), "");
+        var value =
+                new NewData(
+                        "{\"a\": 1}", null, new Encoding(DataFormat.AUTO, first, null, null, null));
+
+        NODES.api(1)
+                .withToken()
+                .call(
+                        ApiRoutes.PRODUCE,
+                        new ProduceRecordRequest("selected", 0, null, value, List.of()));
+
+        assertThat(stored("selected")).containsExactly("null:" + framed(first, "\2"));
     }
 
     @Test

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
@@ -129,6 +131,32 @@ class LocalOnlyClientTest {
 
         assertThat(segments.items()).extracting(TopicSegment::node).containsExactlyInAnyOrder(1, 2);
         assertThat(segments.errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET, /topics/orders/subjects, 200",
+        "GET, /topics/orders, 403",
+        "GET, /topics/subjects, 403",
+        "GET, /topics/orders%2Fsubjects, 403",
+        "GET, /topics/orders/records?x=/subjects, 403",
+        "GET, /clients/invalid-producers, 403",
+        "DELETE, /topics/orders/subjects, 405"
+    })
+    void anotherMachineLearnsOnlyWhetherATopicHasSubjects(String method, String path, int status)
+            throws Exception {
+        var caller =
+                new Caller(
+                        KafkaPrincipal.ANONYMOUS,
+                        "PLAINTEXT",
+                        new InetSocketAddress(OTHER_MACHINE, 1));
+        var request = PageRequest.newBuilder().setMethod(method).setTarget("/api/v1" + path);
+
+        var response =
+                listenerApiOf(admin.describeCluster().controller().get())
+                        .respond(caller, request.build(), HttpMemory.unlimited().forRequest(""));
+
+        assertThat(response.getStatus()).isEqualTo(status);
     }
 
     @Test

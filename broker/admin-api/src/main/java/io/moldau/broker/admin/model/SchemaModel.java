@@ -27,7 +27,10 @@ public final class SchemaModel {
             String subject, @Nullable Integer version, @Nullable Integer against) {}
 
     /// Whether `TOPIC-key` and `TOPIC-value` have a version that is not deleted.
-    public record TopicSubjects(boolean hasKey, boolean hasValue) {}
+    ///
+    /// @param context the prefix of the context that the topic's settings name, such as `:.shop:`;
+    ///   empty for the default one
+    public record TopicSubjects(boolean hasKey, boolean hasValue, String context) {}
 
     public record SchemaVersion(int version, int id, boolean deleted, long registeredAtMs) {}
 

@@ -19,11 +19,14 @@ import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.validation.rule.ValidationRule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
@@ -103,9 +106,11 @@ public final class RecordCodecs {
     Encoder topicEncoder(ApiCall call, RecordPart part, String topic, List<Header> headers) {
         var remedy =
                 "To send the %s without a schema, select the format text.".formatted(part.label());
-        boolean mayHaveSubject =
-                RegistryConfig.of(settings).isPresent() || hasSubject(call, topic, part);
-        if (!mayHaveSubject || part.hasSchemaHeader(headers)) {
+        Optional<TopicSubjects> subjects =
+                RegistryConfig.of(settings).isPresent()
+                        ? Optional.empty()
+                        : Optional.of(subjectsOf(call, topic));
+        if (!subjects.map(part::hasSubject).orElse(true) || part.hasSchemaHeader(headers)) {
             return Encoder.of(CodecOptions.of(part, null), null);
         }
         var source = registry();
@@ -114,27 +119,26 @@ public final class RecordCodecs {
                     "The topic has the subject '%s-%s', but this node serves no schema registry. Use a node that has schema.registry.listen. %s"
                             .formatted(topic, part.label(), remedy));
         }
-        return Encoder.ofTopic(part, schemas(call, source, topic, part, true), () -> true, remedy)
+        return Encoder.ofTopic(
+                        part, schemas(call, source, topic, part, true), () -> subjects, remedy)
                 .forText();
     }
 
     /// Reads the metadata, which a node without a registry has too.
     public static TopicSubjects subjectsOf(ApiCall call, String topic) {
         call.cluster().catchUp(CATCH_UP_TIMEOUT_MS);
-        var image = call.cluster().image().schemas();
+        var cluster = call.cluster().image();
+        var image = cluster.schemas();
+        var settings = cluster.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+        var context = ValidationRule.of(topic, settings, true, true).qualified("");
         Predicate<RecordPart> hasSubject =
                 part -> {
-                    var name = topic + "-" + part.label();
+                    var name = context + topic + "-" + part.label();
                     return image.subject(image.resolveAlias(name)).latest() != null
                             || image.associatedWith(name).findAny().isPresent();
                 };
         return new TopicSubjects(
-                hasSubject.test(RecordPart.KEY), hasSubject.test(RecordPart.VALUE));
-    }
-
-    private static boolean hasSubject(ApiCall call, String topic, RecordPart part) {
-        var subjects = subjectsOf(call, topic);
-        return part == RecordPart.KEY ? subjects.hasKey() : subjects.hasValue();
+                hasSubject.test(RecordPart.KEY), hasSubject.test(RecordPart.VALUE), context);
     }
 
     private static TopicSchemas schemas(

@@ -70,7 +70,14 @@ public record RecordProducer(Clock clock, RecordCodecs codecs) {
         var text = data.text();
         var encoding = data.encoding();
         if (encoding == null || encoding.format() == DataFormat.AUTO) {
-            var encoder = codecs.topicEncoder(call, part, topic, headers);
+            var ofTopic = codecs.topicEncoder(call, part, topic, headers);
+            var encoder =
+                    encoding == null
+                            ? ofTopic
+                            : ofTopic.selecting(
+                                    encoding.schemaId(),
+                                    encoding.subject(),
+                                    encoding.messageType());
             return Imported.ofText(encoder, encoder.explaining(() -> encoder.encodeText(text)));
         }
         var encoder = codecs.encoder(call, part, topic, encoding);

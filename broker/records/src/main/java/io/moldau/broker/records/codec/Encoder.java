@@ -1,6 +1,7 @@
 package io.moldau.broker.records.codec;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.schema.AvroBytes;
@@ -15,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -84,11 +85,14 @@ public final class Encoder {
 
     /// Returns an encoder without a format, whose [#forText] has that of the topic's subject.
     ///
-    /// @param mayHaveSubject see [TopicFormat], also for `remedy`
+    /// @param subjects see [TopicFormat], also for `remedy`
     public static Encoder ofTopic(
-            RecordPart part, TopicSchemas schemas, BooleanSupplier mayHaveSubject, String remedy) {
+            RecordPart part,
+            TopicSchemas schemas,
+            Supplier<Optional<TopicSubjects>> subjects,
+            String remedy) {
         var encoder = new Encoder(CodecOptions.of(part, null), schemas, null);
-        encoder.topicFormat = new TopicFormat(schemas, mayHaveSubject, remedy);
+        encoder.topicFormat = new TopicFormat(part, schemas, subjects, remedy);
         return encoder;
     }
 
@@ -102,12 +106,27 @@ public final class Encoder {
             if (format == null) {
                 textEncoder = this;
             } else {
-                textEncoder = new Encoder(CodecOptions.of(options.part(), format), schemas, null);
+                textEncoder =
+                        new Encoder(
+                                CodecOptions.of(options.part(), format),
+                                topicFormat.schemas(),
+                                null);
                 textEncoder.avroBytes = avroBytes;
                 textEncoder.topicFormat = topicFormat;
             }
         }
         return textEncoder;
+    }
+
+    /// Applies a user's selection to a result of [#forText()]. The arguments are those of
+    /// [#ofRegistry] and [CodecOptions].
+    public Encoder selecting(
+            @Nullable Integer schemaId, @Nullable String subject, @Nullable String messageType) {
+        if (!hasSchema() || (schemaId == null && subject == null && messageType == null)) {
+            return this;
+        }
+        var narrowed = new CodecOptions(options.part(), options.format(), null, true, messageType);
+        return ofRegistry(narrowed, schemas, schemaId, subject);
     }
 
     /// Like [#forText()], but text is already the payload if a header names its schema.

@@ -1,5 +1,6 @@
 package io.moldau.broker.records.codec;
 
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.header.Header;
@@ -17,6 +18,10 @@ public enum RecordPart {
     /// Returns the header in which Confluent's serializers can send the schema's GUID.
     public String schemaHeader() {
         return this == KEY ? "__key_schema_id" : "__value_schema_id";
+    }
+
+    public boolean hasSubject(TopicSubjects subjects) {
+        return this == KEY ? subjects.hasKey() : subjects.hasValue();
     }
 
     public boolean hasSchemaHeader(List<Header> headers) {

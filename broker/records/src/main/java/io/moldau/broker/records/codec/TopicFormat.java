@@ -1,11 +1,12 @@
 package io.moldau.broker.records.codec;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.value.CodecException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +14,24 @@ import org.jspecify.annotations.Nullable;
 /// looked up once, when data needs it. Not thread-safe.
 @NullMarked
 final class TopicFormat {
-    private final TopicSchemas schemas;
-    private final BooleanSupplier mayHaveSubject;
+    private final RecordPart part;
+    private final Supplier<Optional<TopicSubjects>> subjects;
     private final String remedy;
+    private TopicSchemas schemas;
     private boolean isKnown;
     private @Nullable DataFormat format;
     private @Nullable CodecException failure;
 
-    /// @param mayHaveSubject false spares the requests to the registry
+    /// @param subjects what the cluster knows; empty if only the registry can tell
     /// @param remedy a sentence that tells the user how to send data without the schema
-    TopicFormat(TopicSchemas schemas, BooleanSupplier mayHaveSubject, String remedy) {
+    TopicFormat(
+            RecordPart part,
+            TopicSchemas schemas,
+            Supplier<Optional<TopicSubjects>> subjects,
+            String remedy) {
+        this.part = part;
         this.schemas = schemas;
-        this.mayHaveSubject = mayHaveSubject;
+        this.subjects = subjects;
         this.remedy = remedy;
     }
 
@@ -34,7 +41,7 @@ final class TopicFormat {
     Optional<DataFormat> find() {
         if (!isKnown) {
             try {
-                format = mayHaveSubject.getAsBoolean() ? schemas.findFormat().orElse(null) : null;
+                format = lookUp();
             } catch (CodecException unreadable) {
                 failure = unreadable;
             }
@@ -47,6 +54,26 @@ final class TopicFormat {
                     false);
         }
         return Optional.ofNullable(format);
+    }
+
+    private @Nullable DataFormat lookUp() {
+        var known = subjects.get().orElse(null);
+        if (known == null) {
+            return schemas.findFormat().orElse(null);
+        }
+        if (!part.hasSubject(known)) {
+            return null;
+        }
+        schemas = schemas.inContext(known.context());
+        return schemas.findFormat()
+                .orElseThrow(() ->
+                        new CodecException(
+                                "The cluster has it, but its registry does not return it."));
+    }
+
+    /// Returns the schemas in the context in which [#find] has found the subject.
+    TopicSchemas schemas() {
+        return schemas;
     }
 
     /// Like [#find], but empty while the registry is unavailable.

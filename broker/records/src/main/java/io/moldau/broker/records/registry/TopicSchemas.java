@@ -58,12 +58,27 @@ public final class TopicSchemas {
             String part,
             BooleanSupplier keepWaiting,
             @Nullable Predicate<List<String>> mayUseOthers) {
+        this(registry, "", topic, part, keepWaiting, mayUseOthers);
+    }
+
+    private TopicSchemas(
+            CachingRegistryClient registry,
+            String context,
+            String topic,
+            String part,
+            BooleanSupplier keepWaiting,
+            @Nullable Predicate<List<String>> mayUseOthers) {
         this.registry = registry;
         this.topic = topic;
         this.part = part;
-        this.subject = topic + "-" + part;
+        this.subject = context + topic + "-" + part;
         this.keepWaiting = keepWaiting;
         this.mayUseOthers = mayUseOthers;
+    }
+
+    /// @param context a prefix such as `:.shop:`, or an empty one for the default context
+    public TopicSchemas inContext(String context) {
+        return new TopicSchemas(registry, context, topic, part, keepWaiting, mayUseOthers);
     }
 
     /// See [RegistryTransport#exists].
@@ -75,7 +90,7 @@ public final class TopicSchemas {
         return topic;
     }
 
-    /// Returns `TOPIC-key` or `TOPIC-value`.
+    /// Returns `TOPIC-key` or `TOPIC-value`, after the prefix of its context.
     public String subject() {
         return subject;
     }
@@ -214,7 +229,8 @@ public final class TopicSchemas {
     /// Returns the latest schema that has a type, in the subjects of Confluent's three strategies.
     /// Its id is resolved as the topic's consumers resolve it.
     public Registered latestWith(String type) {
-        for (var name : List.of(subject, topic + "-" + type, type)) {
+        var context = Subjects.context(subject);
+        for (var name : List.of(subject, context + topic + "-" + type, context + type)) {
             var found =
                     registry.latest(name).stream()
                             .flatMap(this::recentIds)

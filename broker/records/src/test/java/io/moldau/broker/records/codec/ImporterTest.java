@@ -17,12 +17,14 @@ import static io.moldau.broker.records.TestTopic.ofEarlierVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.TestTopic;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,6 +74,19 @@ class ImporterTest {
     static void stop() {
         registry.close();
         server.close();
+    }
+
+    @Test
+    void textIsNotSentPlainIfTheRegistryLacksASubjectThatTheClusterHas() {
+        var encoder =
+                Encoder.ofTopic(
+                        RecordPart.VALUE,
+                        new TestTopic("lost", registry).schemas(),
+                        () -> Optional.of(new TopicSubjects(false, true, "")),
+                        "");
+
+        assertThatThrownBy(encoder::forText)
+                .hasMessageContaining("Cannot read the subject 'lost-value'");
     }
 
     private static String type(String name) {
