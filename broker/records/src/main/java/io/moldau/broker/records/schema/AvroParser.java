@@ -1,6 +1,12 @@
 package io.moldau.broker.records.schema;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.moldau.broker.records.value.CodecException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -21,6 +27,16 @@ import org.jspecify.annotations.Nullable;
 /// that uses it, and again for each text, which takes quadratic time. This one visits it once.
 @NullMarked
 public final class AvroParser {
+    /// The library's own factory keeps thousands of the names that it has read, of any length.
+    static final JsonFactory JSON =
+            JsonFactory.builder()
+                    .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .build();
+
+    /// No public method of the library takes the parser of another factory.
+    private static final MethodHandle PARSE = findParse();
+
     // Registries accept names and defaults that current versions of Avro reject.
     private final Schema.Parser parser = new Schema.Parser(new Types()).setValidateDefaults(false);
     private final SequencedMap<String, Schema> byName = new LinkedHashMap<>();
@@ -42,7 +58,7 @@ public final class AvroParser {
     public Schema parse(String text) {
         int known = byName.size();
         try {
-            return parser.parse(text);
+            return parseOnce(text);
         } catch (SchemaParseException invalid) {
             if (!String.valueOf(invalid.getMessage()).contains("MUST be a primitive type")) {
                 throw invalid;
@@ -51,7 +67,34 @@ public final class AvroParser {
             while (byName.size() > known) {
                 byName.pollLastEntry();
             }
-            return parser.parse(AvroTypeNames.unwrap(text));
+            return parseOnce(AvroTypeNames.unwrap(text));
+        }
+    }
+
+    private Schema parseOnce(String text) {
+        try {
+            boolean allowsTrailingText = false;
+            boolean resolves = true;
+            return (Schema)
+                    PARSE.invokeExact(
+                            parser, JSON.createParser(text), allowsTrailingText, resolves);
+        } catch (RuntimeException | Error unchecked) {
+            throw unchecked;
+        } catch (Throwable invalid) {
+            throw new SchemaParseException(invalid);
+        }
+    }
+
+    private static MethodHandle findParse() {
+        try {
+            return MethodHandles.privateLookupIn(Schema.Parser.class, MethodHandles.lookup())
+                    .findVirtual(
+                            Schema.Parser.class,
+                            "parse",
+                            MethodType.methodType(
+                                    Schema.class, JsonParser.class, boolean.class, boolean.class));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Avro has another parser", e);
         }
     }
 

@@ -1,8 +1,6 @@
 package io.moldau.broker.records.schema;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -23,9 +21,7 @@ final class AvroTypeNames {
     private AvroTypeNames() {}
 
     static String unwrap(String text) {
-        var mapper =
-                new JsonMapper(
-                        JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build());
+        var mapper = new JsonMapper(AvroParser.JSON.copy());
         try {
             return unwrap(mapper.readTree(text)).toString();
         } catch (JsonProcessingException invalid) {

@@ -12,6 +12,7 @@ import io.moldau.broker.records.value.JsonValues;
 import io.moldau.broker.records.value.UntypedText;
 import io.moldau.broker.text.Json;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -193,5 +194,20 @@ class AvroSchemaTest {
 
         assertThat(Json.of(codec.decode(ByteBuffer.wrap(new byte[] {2, 2, 0, 0}))))
                 .isEqualTo(quoted("[{'next':{'next':null}}]"));
+    }
+
+    @Test
+    void theNamesOfPropertiesDoNotOutliveTheirSchema() {
+        var name = new WeakReference<>(parsedNameOf("x".repeat(1_000)));
+
+        System.gc();
+
+        assertThat(name.get()).isNull();
+    }
+
+    private static String parsedNameOf(String property) {
+        var schema =
+                new AvroParser(() -> {}).parse("{\"type\":\"int\",\"%s\":1}".formatted(property));
+        return schema.getObjectProps().keySet().iterator().next();
     }
 }
