@@ -95,21 +95,22 @@ public final class AllowedHosts {
 
     /// Checks a request to a schema registry that has neither a login nor TLS. Its clients use the
     /// names of services, which the admin endpoint's setting must not exclude. A browser needs a
-    /// known name on every address, because it could change schemas.
+    /// known name on every address, because it could change schemas. A private name does not admit
+    /// it to a loopback address, because the local network may resolve that name.
     public boolean acceptsRegistryRequest(HttpExchange exchange) {
         var headers = exchange.headers();
-        boolean isPublic =
-                !exchange.local().getAddress().isLoopbackAddress()
-                        && !headers.contains("Origin")
-                        && !headers.get("User-Agent", "").startsWith("Mozilla/");
-        return namesOf(exchange)
-                .allMatch(host -> host.equals(lastAccepted) || acceptsForRegistry(host, isPublic));
+        boolean isLoopback = exchange.local().getAddress().isLoopbackAddress();
+        boolean isBrowser =
+                headers.contains("Origin") || headers.get("User-Agent", "").startsWith("Mozilla/");
+        if (isBrowser && isLoopback) {
+            return acceptsRequest(exchange, true);
+        }
+        return (!isBrowser && !isLoopback && !configured)
+                || namesOf(exchange)
+                        .allMatch(host -> host.equals(lastAccepted) || acceptsForRegistry(host));
     }
 
-    private boolean acceptsForRegistry(String header, boolean isPublic) {
-        if (isPublic && !configured) {
-            return true;
-        }
+    private boolean acceptsForRegistry(String header) {
         boolean isKnown =
                 PRIVATE_NAME.matcher(normalized(header)).matches() || accepts(header, false);
         if (isKnown) {

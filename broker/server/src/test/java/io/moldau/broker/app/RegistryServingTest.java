@@ -113,6 +113,15 @@ class RegistryServingTest {
     }
 
     @Test
+    void aBrowserDoesNotReachALoopbackAddressUnderANameOfTheLocalNetwork() {
+        var named = client.with("Host", "registry.cluster.local");
+        assertThat(named.send("GET /schemas/types")).startsWith("[");
+
+        assertThat(named.with("User-Agent", "Mozilla/5.0").send("GET /schemas/types"))
+                .startsWith("40301");
+    }
+
+    @Test
     void theMetricsCountRequestsAndNameNoSubject() throws IOException {
         client.add("secret-value", "message A {}", ",'schemaType':'PROTOBUF'");
         client.send("GET /subjects/secret-value/versions/7");
