@@ -35,6 +35,7 @@ final class RegistryDifferences {
             | Returns the existing version for a registration without metadata, although that version has `confluent:version`. | Confluent adds a version each time that a serializer starts. |
             | Names the context of each reference in the response for a GUID, and gives one text two GUIDs if its references differ between contexts. | A GUID names no context, so a client could read the wrong reference. |
             | Lists no permanently deleted id for a GUID, and finds an id in the context of a qualified subject that lacks it. | The response names what can be read. |
+            | Does not continue the lookup of a text or of `latest` in another context if the subject has another schema under that id in an earlier one. | Deserializers would read the record with that schema. |
             | Returns a version that a schema refers to, even if its subject has become an alias. | Clients would decode old records with another reference. |
             | Does not match [a Protobuf descriptor](../develop/protobuf.md) with a text in which a nested message has another index. | Java would read the record as another message. |
             | Stores its own canonical text of a new Protobuf schema, unless Confluent's Java client sends it. The GUID can then differ. | Imported schemas keep their texts and GUIDs. |

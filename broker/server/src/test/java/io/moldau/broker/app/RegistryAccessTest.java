@@ -9,9 +9,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
+import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.resource.AuditLogReader;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.cli.CommandResult;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -192,6 +194,57 @@ class RegistryAccessTest {
         assertThat(owner.send("GET /schemas?subjectPrefix=:*:&aliases=true")).isEqualTo("[]");
         assertThat(owner.send("GET /contexts")).isEqualTo("['.']");
         assertThat(owner.register(":.vault:door-value", "'int'")).startsWith("{'id'");
+    }
+
+    private static void reserveNewVersions(String topic, String strategy) {
+        api.call(
+                ApiRoutes.CREATE_TOPIC,
+                new CreateTopicRequest(
+                        topic,
+                        1,
+                        null,
+                        Map.of(
+                                ValidationRule.REGISTRATION,
+                                ValidationRule.ALTER_CONFIGS,
+                                ValidationRule.VALUE_STRATEGY,
+                                strategy)));
+    }
+
+    @Test
+    void aTopicReservesTheNewVersionsBehindItsAliasAndItsAssociation() {
+        var root = anonymous.as("root");
+        reserveNewVersions("guarded", ValidationRule.TOPIC_NAME_STRATEGY);
+        root.add("lent-key", record("a"), "");
+        root.add("lent-value", record("a"), "");
+        root.send("PUT /config/guarded-key", "{'alias':'lent-key'}");
+        root.send("POST /associations", association("guarded", "'subject':'lent-value'"));
+        user("sender", "guarded", AclOperation.WRITE);
+        var sender = user("sender", "lent", AclOperation.WRITE);
+
+        assertThat(List.of("guarded-key", "lent-value"))
+                .allMatch(subject -> sender.register(subject, record("a")).startsWith("{'id'"))
+                .allMatch(
+                        subject -> sender.register(subject, record("a", "b?")).startsWith("40301"));
+        assertThat(
+                        user("lender", "lent", AclOperation.WRITE)
+                                .register("lent-value", record("a", "b?")))
+                .startsWith("{'id'");
+    }
+
+    @Test
+    void aTopicReservesTheSubjectsOfItsRecordTypesWhateverTheirNames() {
+        reserveNewVersions("typed", ValidationRule.TOPIC_RECORD_NAME_STRATEGY);
+        var neighbor = user("neighbor", "typed-eu", AclOperation.ALL);
+        var json = ",'schemaType':'JSON'";
+
+        assertThat(
+                        List.of(
+                                neighbor.send(
+                                        "POST /subjects/typed-eu-value/versions",
+                                        body("{'title':'eu-value'}", json)),
+                                neighbor.send("PUT /config/typed-eu", "{'alias':'typed-eu-key'}")))
+                .allMatch(response -> response.startsWith("40301"));
+        assertThat(neighbor.add("typed-eu-value", "{'title':'Order'}", json)).isPositive();
     }
 
     @Test

@@ -91,6 +91,11 @@ public interface ParsedSchema {
     /// would rename the types.
     default void validateNamespaces(Supplier<Optional<ParsedSchema>> latest, Deadline deadline) {}
 
+    /// Returns the title of a JSON Schema, after which a subject may be named.
+    default Optional<String> title() {
+        return Optional.empty();
+    }
+
     /// Returns the names of the fields that are not nested in another field.
     default Set<String> topLevelFields() {
         return Set.of();

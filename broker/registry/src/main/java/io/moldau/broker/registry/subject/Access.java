@@ -8,6 +8,7 @@ import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectVersion;
+import io.moldau.metadata.schema.TopicAssociation;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record Access(@Nullable ApiCall call) {
     static final String DESCRIBE = "DescribeSchemas";
+    static final String REGISTER = "RegisterSchema";
 
     /// @throws ApiException if the operation is denied
     void require(AclOperation operation, String subject, String request) {
@@ -46,16 +48,56 @@ public record Access(@Nullable ApiCall call) {
     /// A topic can reserve new versions of its subjects for those who may change its settings, so
     /// that its producers cannot choose the schemas against which they are validated. The subjects
     /// of `TopicRecordNameStrategy` count too.
-    void requireNewVersion(String subject) {
+    ///
+    /// @param title that of a JSON Schema, the only name of a record type that can have a hyphen
+    void requireNewVersion(String subject, @Nullable String title, SchemasImage registry) {
+        if (call == null) {
+            return;
+        }
         var name = Contexts.nameIn(subject);
-        var topic = name.substring(0, Math.max(0, name.lastIndexOf('-')));
-        if (call != null) {
-            var settings =
-                    call.image().configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
-            if (ValidationRule.ALTER_CONFIGS.equals(settings.get(ValidationRule.REGISTRATION))) {
-                require(AclOperation.ALTER_CONFIGS, topic + "-value", "RegisterSchema");
+        requireIfReserved(name.substring(0, Math.max(0, name.lastIndexOf('-'))), REGISTER);
+        if (title != null && name.endsWith("-" + title)) {
+            requireIfReserved(name.substring(0, name.length() - title.length() - 1), REGISTER);
+        }
+        // Any topic can be associated with the subject, so it restricts only its own producers.
+        var reserving =
+                registry.associations().get(subject).stream()
+                        .map(TopicAssociation::topic)
+                        .filter(this::isReserved)
+                        .toList();
+        if (!reserving.isEmpty()) {
+            call.permitted(AclOperation.WRITE, ResourceType.TOPIC, reserving)
+                    .forEach(topic -> requireIfReserved(topic, REGISTER));
+        }
+    }
+
+    /// With `TopicRecordNameStrategy`, an alias adds versions to each topic with whose name it
+    /// starts.
+    void requireNewAlias(String subject, String request) {
+        var name = Contexts.nameIn(subject);
+        for (int end = name.indexOf('-'); end >= 0; end = name.indexOf('-', end + 1)) {
+            var topic = name.substring(0, end);
+            if (settingsOf(topic).containsValue(ValidationRule.TOPIC_RECORD_NAME_STRATEGY)) {
+                requireIfReserved(topic, request);
             }
         }
+    }
+
+    private void requireIfReserved(String topic, String request) {
+        if (isReserved(topic)) {
+            require(AclOperation.ALTER_CONFIGS, topic + "-value", request);
+        }
+    }
+
+    private boolean isReserved(String topic) {
+        return ValidationRule.ALTER_CONFIGS.equals(
+                settingsOf(topic).get(ValidationRule.REGISTRATION));
+    }
+
+    private Map<String, String> settingsOf(String topic) {
+        return call == null
+                ? Map.of()
+                : call.image().configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
     }
 
     void requireDescribe(String subject) {

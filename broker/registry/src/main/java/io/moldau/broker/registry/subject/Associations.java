@@ -244,9 +244,7 @@ public record Associations(SchemaStore store, Access access) {
                                 return each;
                             });
             if (cascades && each.proto().getStrong() && !imports(each)) {
-                var subject = new SubjectChanges(store, access, each.subject());
-                var _ = subject.deleteSubject(false);
-                var _ = subject.deleteSubject(true);
+                new SubjectChanges(store, access, each.subject()).purge();
             }
         }
     }

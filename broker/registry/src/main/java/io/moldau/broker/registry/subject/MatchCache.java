@@ -2,10 +2,10 @@ package io.moldau.broker.registry.subject;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema.Reference;
 import io.moldau.metadata.schema.SubjectImage.Version;
-import io.moldau.proto.registry.Settings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -34,7 +34,8 @@ final class MatchCache {
             Kind kind,
             String subject,
             long revision,
-            Settings settings,
+            long contextRevision,
+            long rootRevision,
             boolean hasContexts,
             SchemaRequest request,
             List<Reference> references) {
@@ -81,7 +82,8 @@ final class MatchCache {
                         kind,
                         subject,
                         registry.subject(subject).revision(),
-                        registry.effectiveSettings(subject),
+                        registry.subject(Contexts.of(subject)).revision(),
+                        registry.subject(Contexts.ROOT).revision(),
                         registrar.store().hasContexts(),
                         request.withText(Digests.of(request.text(), List.of()).toString()),
                         Candidate.references(request, subject, registry, registrar.access()));

@@ -1,5 +1,7 @@
 package io.moldau.broker.registry.subject;
 
+import static io.moldau.broker.registry.subject.Access.REGISTER;
+
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
@@ -30,14 +32,13 @@ import org.jspecify.annotations.Nullable;
 /// @param subject an alias stands for its target
 @NullMarked
 public record Registrar(SchemaStore store, Access access, String subject, SchemaRequest request) {
-    private static final String REGISTER = "RegisterSchema";
-
     /// @param registry has the references of the schema
     public record Registered(SchemasImage registry, int version, StoredSchema schema) {}
 
     /// @param existing the version that has the schema already
     /// @param added otherwise, the schema of the new version
-    private record Checked(@Nullable Version existing, @Nullable StoredSchema added) {}
+    private record Checked(
+            @Nullable Version existing, @Nullable StoredSchema added, @Nullable String title) {}
 
     /// A subject of the default context that lacks the schema is also sought in the other contexts.
     public Found lookUp(boolean withDeleted) {
@@ -95,7 +96,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                                 ? Optional.<Version>empty()
                                 : deadline.scoped(() ->
                                         in(place.name()).lookUp(versions, registry, deadline));
-                if (found.isPresent()) {
+                if (found.isPresent() && SchemaReader.isReadBack(registry, subject, found.get())) {
                     return Optional.of(new Found(registry, place.name(), found.get()));
                 }
             } catch (InvalidSchemaException | RegistryException _) {
@@ -108,7 +109,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
     private Optional<Version> lookUp(
             List<Version> versions, SchemasImage registry, Deadline deadline) {
         var candidate = Candidate.of(request, subject, registry, access, deadline);
-        var finder = finder(candidate, registry, deadline);
+        var finder = new VersionFinder(candidate, registry, normalizes(registry), true, deadline);
         var found =
                 Stream.of(
                                 request.contract(),
@@ -156,7 +157,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         if (skipsCheck) {
             access.require(AclOperation.ALTER_CONFIGS, target.subject, REGISTER);
         }
-        return target.findRegistered().orElseGet(() -> target.registerNew(skipsCheck));
+        return target.findRegistered().orElseGet(() -> target.registerNew(subject, skipsCheck));
     }
 
     /// Serializers register what exists, which must wait for no check.
@@ -178,15 +179,21 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                 .map(version -> registered(version, registry));
     }
 
-    private Registered registerNew(boolean skipsCheck) {
+    /// @param requested the subject, or its alias
+    private Registered registerNew(String requested, boolean skipsCheck) {
         return store.changing(
                 subject,
                 registry -> {
                     var checked =
                             store.checking(deadline -> prepare(registry, skipsCheck, deadline));
-                    return checked.existing() != null
-                            ? registered(checked.existing(), registry)
-                            : add(Objects.requireNonNull(checked.added()), registry, skipsCheck);
+                    if (checked.existing() != null) {
+                        return registered(checked.existing(), registry);
+                    }
+                    access.requireNewVersion(subject, checked.title(), registry);
+                    if (!requested.equals(subject)) {
+                        access.requireNewVersion(requested, checked.title(), registry);
+                    }
+                    return add(Objects.requireNonNull(checked.added()), registry, skipsCheck);
                 });
     }
 
@@ -207,14 +214,12 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         return new Registered(registry, version.number(), registry.schemaOf(version));
     }
 
-    private VersionFinder finder(Candidate candidate, SchemasImage registry, Deadline deadline) {
-        return new VersionFinder(candidate, registry, normalizes(registry), deadline);
-    }
-
     /// Returns the version that a registration would repeat.
     private Optional<Version> existing(
             Candidate candidate, List<Version> versions, SchemasImage registry, Deadline deadline) {
-        var finder = finder(candidate, registry, deadline);
+        var finder =
+                new VersionFinder(
+                        candidate, registry, normalizes(registry), store.hasContexts(), deadline);
         var number = request.number();
         boolean isOnlyLatest = request.version() != null && number == null && store.hasContexts();
         var eligible =
@@ -250,14 +255,14 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                         .versions(imports && request.number() != null && !store.hasContexts());
         var existing = existing(candidate, versions, registry, deadline);
         if (existing.isPresent()) {
-            return new Checked(existing.get(), null);
+            return new Checked(existing.get(), null, null);
         }
         if (imports) {
             // An ID belongs to all subjects of its context.
             access.require(AclOperation.ALTER, SchemasImage.GLOBAL, REGISTER);
-            return new Checked(null, candidate.toStored(request, requested(), registry));
+            return new Checked(null, candidate.toStored(request, requested(), registry), null);
         }
-        var _ = candidate.valid();
+        var title = candidate.valid().title().orElse(null);
         requireNewVersionAllowed(candidate.schema(), registry);
         var contract = inherited(registry);
         if (store.hasContexts() && (request.version() != null || Contracts.hasVersion(contract))) {
@@ -274,7 +279,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                                     settings.getCompatibility(),
                                     String.join(" ", problems)));
         }
-        return new Checked(null, candidate.toStored(request, contract, registry));
+        return new Checked(null, candidate.toStored(request, contract, registry), title);
     }
 
     private void requireNewVersionAllowed(StoredSchema schema, SchemasImage registry) {
@@ -326,7 +331,6 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
     }
 
     private Registered add(StoredSchema schema, SchemasImage registry, boolean skipsCheck) {
-        access.requireNewVersion(subject);
         int number = Objects.requireNonNullElseGet(request.number(), () -> nextNumber(registry));
         var replaced = registry.subject(subject).version(number);
         if (replaced != null && !(replaced.deleted() && store.hasContexts())) {
@@ -347,8 +351,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                         .setKeepsId(request.id() != null)
                         .setReusesDeletedId(skipsCheck)
                         .setReplacesDeleted(replaced != null)
-                        // The order of members never counts in Avro.
-                        .setNormalizes(normalizes(registry) || schema.type() == SchemaType.AVRO);
+                        .setNormalizes(normalizes(registry) || mayRespell(schema, registry));
         References.targets(schema, registry).forEach(each -> add.addReferencedIds(each.schemaId()));
         var outcome =
                 store.submit(
@@ -360,6 +363,14 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                                 ? Map.of("version", number)
                                 : Map.of("version", number, "replacedId", replaced.schemaId()));
         return new Registered(registry, number, ((Outcome.SchemaRegistered) outcome).schema());
+    }
+
+    /// The order of members never counts in Avro, but a spelling that has an ID keeps it. Before
+    /// the finalization, an older node must find the spelling.
+    private boolean mayRespell(StoredSchema schema, SchemasImage registry) {
+        return schema.type() == SchemaType.AVRO
+                && store.hasContexts()
+                && registry.find(schema, false).isEmpty();
     }
 
     /// Clients send empty metadata, which must not need a feature level.

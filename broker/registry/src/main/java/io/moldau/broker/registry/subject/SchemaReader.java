@@ -80,6 +80,14 @@ public record SchemaReader(SchemaStore store, Access access) {
         return registry.schema(context, id) == null ? Set.of() : Set.of(new SchemaId(context, id));
     }
 
+    /// Returns true if a reader that names `subject` gets the schema of a version by its ID. The
+    /// subject may have another schema under that ID in an earlier context.
+    static boolean isReadBack(SchemasImage registry, String subject, Version version) {
+        var guid = registry.schemaOf(version).guid();
+        return locate(registry, version.schemaId(), subject).stream()
+                .allMatch(registry.idsByGuid().get(guid)::contains);
+    }
+
     private static boolean has(SubjectImage subject, int id) {
         return subject.versions().stream().anyMatch(version -> version.schemaId() == id);
     }
@@ -289,7 +297,10 @@ public record SchemaReader(SchemaStore store, Access access) {
                 inContexts(registry, target)
                         .filter(each -> {
                             var version = number == LATEST ? each.latest() : each.version(number);
-                            return version != null && (withDeleted || !version.deleted());
+                            // A serializer may write with the latest version.
+                            return version != null
+                                    && (withDeleted || !version.deleted())
+                                    && (number != LATEST || isReadBack(registry, target, version));
                         })
                         .findFirst()
                         .map(SubjectImage::name)

@@ -43,6 +43,12 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
                 store, access, access.resolve(AclOperation.DELETE, subject, store, DELETE));
     }
 
+    /// Deletes the subject permanently, even if it is an alias. The caller checks the permission.
+    void purge() {
+        var _ = deleteAll(false);
+        var _ = deleteAll(true);
+    }
+
     private List<Integer> deleteAll(boolean isPermanent) {
         return store.changing(
                 subject,
@@ -183,6 +189,7 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
         if (!after.getAlias().isEmpty() && !after.getAlias().equals(before.getAlias())) {
             // Whoever uses the alias acts on its target.
             access.requireDescribe(Contexts.qualify(Contexts.of(subject), after.getAlias()));
+            access.requireNewAlias(subject, ALTER);
         }
     }
 

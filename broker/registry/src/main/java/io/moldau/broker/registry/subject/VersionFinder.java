@@ -33,15 +33,24 @@ final class VersionFinder {
     private final Candidate candidate;
     private final SchemasImage registry;
     private final boolean normalizes;
+    private final boolean ignoresSpelling;
     private final Deadline deadline;
     private final Map<Integer, Boolean> equivalentIds = new HashMap<>();
     private @Nullable UUID fingerprint;
 
+    /// @param ignoresSpelling false for a registration before the finalization, whose spelling an
+    ///   older node must find. That one compares only digests, and Avro with inlined references. It
+    ///   does not apply to Protobuf, for which an older node may have stored another text.
     VersionFinder(
-            Candidate candidate, SchemasImage registry, boolean normalizes, Deadline deadline) {
+            Candidate candidate,
+            SchemasImage registry,
+            boolean normalizes,
+            boolean ignoresSpelling,
+            Deadline deadline) {
         this.candidate = candidate;
         this.registry = registry;
         this.normalizes = normalizes;
+        this.ignoresSpelling = ignoresSpelling;
         this.deadline = deadline;
     }
 
@@ -108,9 +117,13 @@ final class VersionFinder {
     /// Avro's serializers send a schema with its references inlined.
     private boolean hasReferencesOf(StoredSchema stored) {
         var references = candidate.schema().references();
-        return references.equals(stored.references())
-                || (stored.type() == SchemaType.AVRO && references.isEmpty())
-                || (normalizes && Set.copyOf(references).equals(Set.copyOf(stored.references())));
+        if (references.isEmpty() && !stored.references().isEmpty()) {
+            return stored.type() == SchemaType.AVRO;
+        }
+        return (ignoresSpelling || stored.type() == SchemaType.PROTOBUF)
+                && (normalizes
+                        ? Set.copyOf(references).equals(Set.copyOf(stored.references()))
+                        : references.equals(stored.references()));
     }
 
     private Optional<Fingerprints> fingerprintsOf(StoredSchema stored) {

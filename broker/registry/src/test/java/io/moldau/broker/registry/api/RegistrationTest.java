@@ -15,6 +15,7 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.machine.MetadataMachine;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,6 +27,10 @@ class RegistrationTest implements MetadataStore, Clock {
     private static final String PART = "{'type':'record','name':'Part','doc':'%s','fields':[]}";
     private static final String WHOLE =
             "{'type':'record','name':'Whole','fields':[{'name':'p','type':%s}]}";
+    private static final String DECIMAL =
+            "{'type':'bytes','logicalType':'decimal','precision':4,'scale':2}";
+    private static final String REORDERED_DECIMAL =
+            "{'type':'bytes','logicalType':'decimal','scale':2,'precision':4}";
 
     private volatile ClusterImage image =
             new ImageEdit(ClusterImage.empty()).featureLevel(FeatureLevel.NEWEST).build();
@@ -142,5 +147,85 @@ class RegistrationTest implements MetadataStore, Clock {
 
         assertThat(image).isSameAs(before);
         assertThat(image.schemas().schemas().values()).noneMatch(schema -> schema.hasContract());
+    }
+
+    @Test
+    void beforeTheFinalizationAnOlderNodeFindsEachSpellingThatWasRegistered() {
+        image =
+                new ImageEdit(image)
+                        .featureLevel(FeatureLevel.SCHEMA_CONTEXTS.number() - 1)
+                        .build();
+        post("/subjects/a/versions", DECIMAL, "");
+
+        assertThat(List.of("b", "a"))
+                .allMatch(subject ->
+                        post("/subjects/%s/versions".formatted(subject), REORDERED_DECIMAL, "")
+                                .contains("'id':2,"));
+    }
+
+    @Test
+    void aSpellingThatHasAnIdOfItsOwnKeepsItInAnotherSubject() {
+        send("PUT", "/mode/a", "{'mode':'IMPORT'}");
+        post("/subjects/a/versions", DECIMAL, ",'id':1,'version':1");
+        post("/subjects/a/versions", REORDERED_DECIMAL, ",'id':2,'version':2");
+
+        assertThat(post("/subjects/b/versions", REORDERED_DECIMAL, "")).contains("'id':2,");
+    }
+
+    @Test
+    void anotherContextSuppliesNoIdThatReadersOfTheSubjectTakeForAnotherSchema() {
+        post("/subjects/a/versions", "'int'", "");
+        post("/subjects/:.dev:a/versions", "'string'", "");
+        send("DELETE", "/subjects/a", "");
+        assertThat(send("GET", "/schemas/ids/1?subject=a", "")).contains("int");
+
+        assertThatThrownBy(() -> post("/subjects/a", "'string'", ""))
+                .hasMessageContaining("not found");
+        assertThatThrownBy(() -> send("GET", "/subjects/a/versions/latest", ""))
+                .hasMessageContaining("not found");
+        assertThat(post("/subjects/:.dev:a", "'string'", "")).contains("'id':1,");
+    }
+
+    @Test
+    void aCascadeDeletesTheAssociatedSubjectAndNotTheTargetOfItsAlias() {
+        post("/subjects/own/versions", "'int'", "");
+        post("/subjects/shared/versions", "'long'", "");
+        send(
+                "POST",
+                "/associations",
+                "{'resourceName':'t','resourceNamespace':'n','resourceId':'i','associations':[{'subject':'own','lifecycle':'STRONG'}]}");
+        send("PUT", "/config/own", "{'alias':'shared'}");
+
+        send("DELETE", "/associations/resources/i?cascadeLifecycle=true", "");
+
+        assertThat(send("GET", "/subjects?deleted=true", "")).isEqualTo("['shared']");
+    }
+
+    @Test
+    void aRememberedLookupKeepsNoFormerSettings() {
+        post("/subjects/a/versions", "'int'", "");
+        send("PUT", "/config", "{'defaultMetadata':{'properties':{'may be':'large'}}}");
+        var former =
+                new WeakReference<>(image.schemas().subject("").settings().getDefaultMetadata());
+        post("/subjects/a", "'int'", "");
+
+        send("DELETE", "/config", "");
+
+        System.gc();
+        assertThat(former.get()).isNull();
+    }
+
+    @Test
+    void aRememberedLookupEndsWithTheSettingsOfItsContexts() {
+        post("/subjects/a/versions", "{'a':1,'b':2}", ",'schemaType':'JSON'");
+        Runnable lookUp = () -> post("/subjects/a", "{'b':2,'a':1}", ",'schemaType':'JSON'");
+        send("PUT", "/config/:.__GLOBAL:", "{'normalize':true}");
+        lookUp.run();
+        int remembered = clockReadsOf(lookUp);
+
+        for (var scope : List.of(":.:", ":.__GLOBAL:")) {
+            send("PUT", "/config/" + scope, "{'compatibility':'FULL'}");
+            assertThat(clockReadsOf(lookUp)).isGreaterThan(remembered);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.broker.registry.format.ParsedSchema;
 import io.moldau.proto.registry.SchemaType;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -61,6 +62,11 @@ public final class ParsedJsonSchema implements ParsedSchema {
     @Override
     public String canonicalText() {
         return canonicalText;
+    }
+
+    @Override
+    public Optional<String> title() {
+        return Optional.ofNullable(root.path("title").textValue());
     }
 
     @Override
