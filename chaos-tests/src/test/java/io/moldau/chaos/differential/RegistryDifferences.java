@@ -33,6 +33,7 @@ final class RegistryDifferences {
             | Finds more: with `normalize`, also a version that was registered without it; some normalized versions without it; with empty metadata, a version that has none. | The schemas are equal. |
             | Gives one id to Avro schemas whose attributes differ only in their order. | The schemas are equal. |
             | Returns the existing version for a registration without metadata, although that version has `confluent:version`. | Confluent adds a version each time that a serializer starts. |
+            | Finds a version by its text alone, also after a later version or a setting such as `defaultMetadata` has brought other metadata or rules. | Confluent fails the lookup, or registers the old text as the latest version. |
             | Names the context of each reference in the response for a GUID, and gives one text two GUIDs if its references differ between contexts. | A GUID names no context, so a client could read the wrong reference. |
             | Lists no permanently deleted id for a GUID, and finds an id in the context of a qualified subject that lacks it. | The response names what can be read. |
             | Does not continue the lookup of a text or of `latest` in another context if the subject has another schema under that id in an earlier one. | Deserializers would read the record with that schema. |

@@ -189,6 +189,29 @@ class RegistryContractsTest {
                 .startsWith("40403");
     }
 
+    @Test
+    void aTextKeepsItsVersionWhenALaterOneHasOtherMetadata() {
+        int id = client.add("owned", record("a"), properties("'owner':'a'"));
+        client.add("owned", record("a", "b?"), properties("'owner':'b'"));
+
+        assertThat(client.send("POST /subjects/owned", body(record("a"), "")))
+                .contains("'version':1");
+        assertThat(client.add("owned", record("a"), "")).isEqualTo(id);
+        assertThat(client.add("owned", record("a"), properties("'owner':'b'"))).isNotEqualTo(id);
+    }
+
+    @Test
+    void aTextKeepsItsVersionWhenTheSubjectGetsDefaults() {
+        int id = client.add("defaulted", record("a"), "");
+        client.send("PUT /config/defaulted", "{'defaultMetadata':{'properties':{'k':'v'}}}");
+
+        assertThat(client.add("defaulted", record("a"), "")).isEqualTo(id);
+        client.send("POST /subjects/defaulted/versions", "{'version':-1}");
+        assertThat(client.add("defaulted", record("a"), "")).isNotEqualTo(id);
+        assertThat(client.send("GET /subjects/defaulted/versions/latest"))
+                .contains("'version':2", "'k':'v'");
+    }
+
     /// Confluent's registry 8.3 has assigned this GUID to the same request.
     @Test
     void theGuidCoversMetadataAndRules() {

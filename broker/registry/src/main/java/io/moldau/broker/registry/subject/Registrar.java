@@ -117,7 +117,8 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                                 Contracts.withoutEmptyParts(request.contract()))
                         .distinct()
                         .flatMap(contract -> finder.find(versions, contract).stream())
-                        .findFirst();
+                        .findFirst()
+                        .or(() -> findByText(finder, versions));
         if (found.isEmpty()) {
             var _ = candidate.valid();
         }
@@ -243,7 +244,18 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         if (!hasDefaults && latestContract(registry).equals(Contract.getDefaultInstance())) {
             contracts.add(Contracts.withoutEmptyParts(requested()));
         }
-        return contracts.stream().flatMap(each -> finder.find(eligible, each).stream()).findFirst();
+        return contracts.stream()
+                .flatMap(each -> finder.find(eligible, each).stream())
+                .findFirst()
+                .or(() -> findByText(finder, eligible));
+    }
+
+    /// A serializer keeps its version when later versions or the settings get another contract.
+    private Optional<Version> findByText(VersionFinder finder, List<Version> versions) {
+        return request.hasOnlyText()
+                ? finder.find(versions, request.contract())
+                        .or(() -> finder.findWithAnyContract(versions))
+                : Optional.empty();
     }
 
     private Checked prepare(SchemasImage registry, boolean skipsCheck, Deadline deadline) {

@@ -32,6 +32,11 @@ public record SchemaRequest(
                 type, other, references, contract, client, normalizes, id, version, guid);
     }
 
+    /// Returns true for what a serializer sends, which knows no metadata and no rules.
+    boolean hasOnlyText() {
+        return id == null && version == null && contract.equals(Contract.getDefaultInstance());
+    }
+
     /// Returns the number that the version must have.
     @Nullable Integer number() {
         return version == null || version == SchemaReader.LATEST ? null : version;

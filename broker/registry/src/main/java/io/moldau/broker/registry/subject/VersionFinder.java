@@ -71,6 +71,10 @@ final class VersionFinder {
         return findSchema(versions, each -> registry.schemaOf(each).contract().equals(contract));
     }
 
+    Optional<Version> findWithAnyContract(List<Version> versions) {
+        return findSchema(versions, _ -> true);
+    }
+
     /// Returns the last of the versions with the closest spelling.
     private Optional<Version> findSchema(List<Version> versions, Predicate<Version> hasContract) {
         var schema = candidate.schema();
