@@ -85,6 +85,11 @@ class BackupSchemasTest {
                 association(
                         "orders",
                         "'associationType':'key','subject':':.dev:linked','lifecycle':'STRONG'"));
+        registry.send(
+                "POST /associations",
+                association("orders", "'subject':'shop.Order'")
+                        .replace("site", nodes.node(1).clusterId())
+                        .replace("id-orders", "own-orders"));
         registry.add(":.emptied:a", "'long'", "");
         registry.send("DELETE /subjects/:.emptied:a");
         registry.send("DELETE /subjects/:.emptied:a?permanent=true");
@@ -125,7 +130,12 @@ class BackupSchemasTest {
                     .isEqualTo(backedUp);
             assertThat(registry.send("GET /config")).contains("FULL");
             assertThat(registry.send("GET /associations/subjects/:.dev:linked"))
-                    .contains("id-orders", "STRONG");
+                    .contains("id-orders", "STRONG", "'site'");
+            assertThat(
+                            registry.send(
+                                    "GET /associations/resources/%s/orders"
+                                            .formatted(node.clusterId())))
+                    .contains("shop.Order");
             assertThat(registry.add(":.emptied:a", "'int'", ""))
                     .isGreaterThanOrEqualTo(IdRanges.FIRST_ID);
             assertThat(run(node, "consume orders -e --value-format auto").assertSuccess())
@@ -161,6 +171,11 @@ class BackupSchemasTest {
                 .isEqualTo("[':.dev:keys',':.dev:linked','copy-value','own','shop.Order']");
         assertThat(registry.send("GET /associations/resources/-/copy"))
                 .contains(":.dev:linked", "WEAK");
+        assertThat(
+                        registry.send(
+                                "GET /associations/resources/%s/copy"
+                                        .formatted(nodes.node(2).clusterId())))
+                .contains("shop.Order");
         assertThat(registry.send("GET /subjects/:.dev:copy-key/versions/1"))
                 .contains("'id':1", "'k':'v'");
         assertThat(registry.add("new", "'long'", "")).isGreaterThanOrEqualTo(IdRanges.FIRST_ID);

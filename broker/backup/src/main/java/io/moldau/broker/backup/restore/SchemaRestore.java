@@ -14,6 +14,7 @@ import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectVersion;
 import io.moldau.metadata.schema.command.RegistryDecisions;
 import io.moldau.proto.backup.Restore;
+import io.moldau.proto.registry.Association;
 import io.moldau.proto.registry.RegistryChange;
 import io.moldau.proto.registry.RestoredSchemas;
 import io.moldau.proto.registry.Schema;
@@ -49,6 +50,7 @@ final class SchemaRestore {
 
     private final SchemasImage source;
     private final SchemasImage target;
+    private final String clusterId;
     private final Restore restore;
     private final Set<SubjectVersion> visited = new HashSet<>();
     private final Set<SchemaId> addedIds = new HashSet<>();
@@ -58,9 +60,10 @@ final class SchemaRestore {
     private final Map<String, Subject.Builder> partSubjects = new LinkedHashMap<>();
     private long partBytes;
 
-    private SchemaRestore(SchemasImage source, SchemasImage target, Restore restore) {
+    private SchemaRestore(SchemasImage source, ClusterImage target, Restore restore) {
         this.source = source;
-        this.target = target;
+        this.target = target.schemas();
+        this.clusterId = target.clusterId();
         this.restore = restore;
     }
 
@@ -72,7 +75,7 @@ final class SchemaRestore {
         if (!backup.supports(FeatureLevel.SCHEMA_REGISTRY)) {
             return List.of();
         }
-        var plan = new SchemaRestore(backup.schemas(), target.schemas(), restore);
+        var plan = new SchemaRestore(backup.schemas(), target, restore);
         var topic = restore.getWholeCluster() ? null : sourceTopic(backup, restore);
         boolean hasOwn =
                 topic != null
@@ -202,7 +205,7 @@ final class SchemaRestore {
     }
 
     /// The copy of a topic is another resource, which shares the associated subjects.
-    private static Settings settingsOf(SubjectImage subject, String name) {
+    private Settings settingsOf(SubjectImage subject, String name) {
         var settings = subject.settings().toBuilder();
         if (!name.equals(subject.name())) {
             for (var each : settings.getAssociationsBuilderList()) {
@@ -211,7 +214,22 @@ final class SchemaRestore {
                         .clearFrozen();
             }
         }
+        moveNamespace(settings.getAssociationsBuilderList());
         return settings.build();
+    }
+
+    /// Serializers seek an association under the ID of their cluster. Its subject keeps its
+    /// context, which has the IDs of the records, and which a frozen association would have to
+    /// name.
+    private void moveNamespace(List<Association.Builder> associations) {
+        if (associations.stream()
+                .noneMatch(each -> each.getResourceNamespace().equals(clusterId))) {
+            for (var each : associations) {
+                if (each.getResourceNamespace().equals(restore.getSource().getClusterId())) {
+                    each.setResourceNamespace(clusterId).clearFrozen();
+                }
+            }
+        }
     }
 
     /// Records may have IDs whose schemas the restore does not bring.
