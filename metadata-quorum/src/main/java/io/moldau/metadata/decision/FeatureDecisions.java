@@ -207,7 +207,7 @@ public final class FeatureDecisions {
                 || change.getEndCutover().getResult().hasComparison();
     }
 
-    private static Outcome.Rejected levelTooLow(String subjectAndVerb) {
+    public static Outcome.Rejected levelTooLow(String subjectAndVerb) {
         return new Outcome.Rejected(
                 Errors.UNSUPPORTED_VERSION,
                 subjectAndVerb

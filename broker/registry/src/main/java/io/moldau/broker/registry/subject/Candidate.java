@@ -6,6 +6,7 @@ import io.moldau.broker.registry.format.CheckLimitException;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.format.ParsedSchema;
+import io.moldau.broker.registry.format.protobuf.ParsedProtobufSchema;
 import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
@@ -148,6 +149,11 @@ record Candidate(
         return one.type() == other.type()
                 && one.text().equals(other.text())
                 && one.references().equals(other.references());
+    }
+
+    boolean hasEdition() {
+        return parsed instanceof ParsedProtobufSchema protobuf
+                && protobuf.file().toProto().hasEdition();
     }
 
     /// Throws the reason if the text is invalid.

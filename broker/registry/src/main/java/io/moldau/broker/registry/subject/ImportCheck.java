@@ -49,16 +49,19 @@ public record ImportCheck(SchemaStore store, Access access) {
                         ? request.contract()
                         : Contracts.withoutEmptyParts(request.contract());
         var schema =
-                store.parsing(deadline ->
-                        Candidate.of(
-                                        request,
-                                        context,
-                                        references,
-                                        registry,
-                                        text ->
-                                                SchemaFormats.parse(
-                                                        request.type(), text, referenced, deadline))
-                                .toStored(request, contract, registry));
+                store.parsing(deadline -> {
+                    var candidate =
+                            Candidate.of(
+                                    request,
+                                    context,
+                                    references,
+                                    registry,
+                                    text ->
+                                            SchemaFormats.parse(
+                                                    request.type(), text, referenced, deadline));
+                    store.requireLevel(candidate);
+                    return candidate.toStored(request, contract, registry);
+                });
         store.requireLevel(
                 SubjectChange.newBuilder()
                         .setSubject(subject)

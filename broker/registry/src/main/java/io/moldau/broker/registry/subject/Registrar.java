@@ -269,6 +269,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         if (existing.isPresent()) {
             return new Checked(existing.get(), null, null);
         }
+        store.requireLevel(candidate);
         if (imports) {
             // An ID belongs to all subjects of its context.
             access.require(AclOperation.ALTER, SchemasImage.GLOBAL, REGISTER);

@@ -248,6 +248,16 @@ public final class SchemaStore {
         return store.image().supports(FeatureLevel.SCHEMA_CONTEXTS);
     }
 
+    /// An older node could not parse an edition, which it must do for the subject's next version.
+    void requireLevel(Candidate candidate) {
+        if (candidate.hasEdition() && !hasContexts()) {
+            awaitBarrier();
+            if (!hasContexts()) {
+                throwIfRejected(FeatureDecisions.levelTooLow("Editions of Protobuf require"));
+            }
+        }
+    }
+
     void requireLevel(SubjectChange.Builder change) {
         requireLevel(RegistryChange.newBuilder().setSubject(change));
     }

@@ -119,10 +119,18 @@ class RegistrationTest implements MetadataStore, Clock {
                         .build();
         post("/subjects/a/versions", "'int'", ",'version':1,'metadata':{},'ruleSet':{}");
         var before = image;
+        var edition = "edition = '2023'; message M { int32 a = 1; }";
+        var protobuf = ",'schemaType':'PROTOBUF'";
 
         for (var request :
                 List.<Runnable>of(
                         () -> post("/subjects/:.dev:a/versions", "'int'", ""),
+                        () -> post("/subjects/e/versions", edition, protobuf),
+                        () ->
+                                post(
+                                        "/import-check/e/versions",
+                                        edition,
+                                        protobuf + ",'id':9,'version':1"),
                         () ->
                                 post(
                                         "/subjects/b/versions",
