@@ -114,6 +114,32 @@ class RegistryAccessTest {
     }
 
     @Test
+    void aRegistrationThatChangesNothingNeedsOnlyThePermissionToRead() {
+        var root = anonymous.as("root");
+        int imported = root.add("imported", record("a"), "");
+        int unused = root.add("imported", record("a", "b?"), "");
+        root.add(
+                "importing-value",
+                "['Order']",
+                ",'references':[{'name':'Order','subject':'imported','version':1}]");
+        var producer = user("importer", "importing", AclOperation.WRITE);
+        var viewer = user("viewer", "imported", AclOperation.DESCRIBE);
+
+        assertThat(producer.add("imported", record("a"), "")).isEqualTo(imported);
+        assertThat(producer.send("POST /subjects/imported", body(record("a"), "")))
+                .contains("'version':1");
+        assertThat(viewer.add("imported", record("a", "b?"), "")).isEqualTo(unused);
+        assertThat(
+                        List.of(
+                                producer.register("imported", record("a", "b?")),
+                                producer.send("POST /subjects/imported", body(record("a", "b?"), "")),
+                                producer.send("POST /subjects/imported", body(record("c"), "")),
+                                viewer.register("imported", record("a", "c?")),
+                                user("stranger", "none").register("imported", record("a"))))
+                .allMatch(response -> response.startsWith("40301"));
+    }
+
+    @Test
     void theReferrersOfASchemaAreThoseThatTheUserMayDescribe() {
         var root = anonymous.as("root");
         root.add("base-value", "{'type':'record','name':'Base','fields':[]}", "");

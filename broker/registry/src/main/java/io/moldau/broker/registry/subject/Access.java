@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -113,6 +114,18 @@ public record Access(@Nullable ApiCall call) {
             require(operation, target, request);
         }
         return target;
+    }
+
+    /// Returns true if the user has the permission on the subject, and on its target if it is an
+    /// alias. Logs no denial.
+    boolean permits(AclOperation operation, String subject, SchemasImage registry) {
+        var topics =
+                Stream.of(subject, registry.resolveAlias(subject))
+                        .map(SubjectImage::topicOf)
+                        .distinct()
+                        .toList();
+        return call == null
+                || call.permitted(operation, ResourceType.TOPIC, topics).containsAll(topics);
     }
 
     boolean mayDescribeCluster() {

@@ -22,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.NullMarked;
@@ -42,8 +44,18 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
 
     /// A subject of the default context that lacks the schema is also sought in the other contexts.
     public Found lookUp(boolean withDeleted) {
-        var target = resolved(AclOperation.DESCRIBE);
         var registry = store.current();
+        if (!access.permits(AclOperation.DESCRIBE, subject, registry)) {
+            var referenced =
+                    findReferenced(
+                            registry,
+                            () -> lookUpInSubject(withDeleted, registry),
+                            each -> each.version().number());
+            if (referenced.isPresent()) {
+                return referenced.get();
+            }
+        }
+        var target = resolved(AclOperation.DESCRIBE);
         var found =
                 target.lookUpInSubject(withDeleted, registry)
                         .or(() -> target.lookUpInOtherContexts(withDeleted, registry));
@@ -54,6 +66,25 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                             ? "Schema not found. If a version differs only in the order of messages, or declares a map before a nested message, let the serializer register its own schema once."
                             : "Schema not found");
         });
+    }
+
+    /// Serializers look up and register the imports of their schema, which they may read without a
+    /// permission on the subjects of those.
+    private <T> Optional<T> findReferenced(
+            SchemasImage registry, Supplier<Optional<T>> search, ToIntFunction<T> number) {
+        var versions =
+                registry.subject(subject).versions().stream()
+                        .map(each -> new SubjectVersion(subject, each.number()))
+                        .toList();
+        if (!registry.resolveAlias(subject).equals(subject)
+                || !access.mayRead(versions, registry)) {
+            return Optional.empty();
+        }
+        return search.get()
+                .filter(each ->
+                        access.mayRead(
+                                List.of(new SubjectVersion(subject, number.applyAsInt(each))),
+                                registry));
     }
 
     private Optional<Found> lookUpInSubject(boolean withDeleted, SchemasImage registry) {
@@ -149,21 +180,33 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         });
     }
 
-    /// Returns the existing version if the subject has the schema.
+    /// Returns the existing version if the subject has the schema, for which the permission to read
+    /// it is enough.
     ///
     /// @param skipsCheck whether to register an incompatible schema, or one with the ID of a
     ///   deleted one
     public Registered register(boolean skipsCheck) {
+        var registry = store.current();
+        if (!skipsCheck && !access.permits(AclOperation.WRITE, subject, registry)) {
+            var readable =
+                    access.permits(AclOperation.DESCRIBE, subject, registry)
+                            ? in(registry.resolveAlias(subject)).findRegistered(registry)
+                            : findReferenced(
+                                    registry, () -> findRegistered(registry), Registered::version);
+            if (readable.isPresent()) {
+                return readable.get();
+            }
+        }
         var target = resolved(AclOperation.WRITE);
         if (skipsCheck) {
             access.require(AclOperation.ALTER_CONFIGS, target.subject, REGISTER);
         }
-        return target.findRegistered().orElseGet(() -> target.registerNew(subject, skipsCheck));
+        return target.findRegistered(registry)
+                .orElseGet(() -> target.registerNew(subject, skipsCheck));
     }
 
     /// Serializers register what exists, which must wait for no check.
-    private Optional<Registered> findRegistered() {
-        var registry = store.current();
+    private Optional<Registered> findRegistered(SchemasImage registry) {
         var live = registry.subject(subject).versions(false);
         if (request.id() != null || request.number() != null || live.isEmpty()) {
             return Optional.empty();
