@@ -3,9 +3,11 @@ package io.moldau.cli.schemas;
 import io.moldau.broker.records.registry.RegistryConfig;
 import io.moldau.broker.records.registry.RegistryHttp;
 import io.moldau.broker.records.registry.RegistryTransport;
+import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.common.SignalNotice;
 import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.cli.text.Words;
 import java.util.HashMap;
@@ -22,6 +24,8 @@ import picocli.CommandLine.Option;
 @NullMarked
 abstract class CopyCommand extends RegistryCommand {
     private static final int PRINTED_PROBLEMS_MAX = 20;
+    private static final String INCOMPLETE =
+            "The copy is incomplete. Repeat the command; until then, subjects of the target may stay in the mode IMPORT and accept no new schema.";
 
     @Option(
             names = "--exclude",
@@ -63,17 +67,15 @@ abstract class CopyCommand extends RegistryCommand {
             throw CliException.failure(
                     "The source has no schemas that this user may read, so nothing was copied.");
         }
-        var copy =
-                new RegistryCopy(
-                        source,
-                        new RegistryClient(target),
-                        reusesDeletedIds,
-                        new ProgressLine(session()));
-        copy.checkConflicts();
+        var copy = check(source, target, reusesDeletedIds);
         boolean copies = copy.isPossible() && !isDryRun;
         if (copies) {
-            copy.copy(origin);
-            copy.verify();
+            try (var _ = new SignalNotice(session(), INCOMPLETE)) {
+                copy.copy(origin);
+                copy.verify();
+            } catch (SchemaLookupException | CliException failure) {
+                throw withOutcome(failure, INCOMPLETE);
+            }
         }
         var problems = copy.problems();
         int missing = copy.missing().size();
@@ -105,6 +107,27 @@ abstract class CopyCommand extends RegistryCommand {
                     List.of(summary(total, missing, problems.size(), copies, copy.isPossible())));
         }
         return problems.isEmpty() ? ExitStatus.OK : ExitStatus.FAILURE;
+    }
+
+    private RegistryCopy check(
+            RegistryContent source, RegistryTransport target, boolean reusesDeletedIds) {
+        try {
+            var copy =
+                    new RegistryCopy(
+                            source,
+                            new RegistryClient(target),
+                            reusesDeletedIds,
+                            new ProgressLine(session()));
+            copy.checkConflicts();
+            return copy;
+        } catch (SchemaLookupException | CliException failure) {
+            throw withOutcome(failure, "Nothing was copied.");
+        }
+    }
+
+    private static CliException withOutcome(RuntimeException failure, String outcome) {
+        var reason = String.valueOf(failure.getMessage());
+        return CliException.failure(reason + (reason.endsWith(".") ? " " : ". ") + outcome);
     }
 
     private static String summary(

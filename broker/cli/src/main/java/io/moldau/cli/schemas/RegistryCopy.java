@@ -70,6 +70,7 @@ final class RegistryCopy {
             source.removeUnsupportedSettings();
         }
         this.settings = new SettingsPlan(source, before);
+        notices.addAll(settings.notices);
     }
 
     List<String> problems() {
@@ -281,7 +282,6 @@ final class RegistryCopy {
             }
             settings.configs.forEach((name, config) ->
                     change(name, "PUT", name.isEmpty() ? "config" : "config/%s", config));
-            notices.addAll(settings.notices);
         } finally {
             progress.clear();
             endImport(importing);

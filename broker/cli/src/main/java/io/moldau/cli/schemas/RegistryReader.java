@@ -128,9 +128,7 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
         var named = new TreeSet<>(content.contexts());
         named.addAll(more);
         named.remove("");
-        if (!named.isEmpty()) {
-            named.add(RegistryContent.ROOT);
-        }
+        named.add(RegistryContent.ROOT);
         for (var context : named) {
             var segment = RegistryClient.segment(context);
             if (tolerating("config/" + segment).orElse(null) instanceof Map<?, ?> json) {

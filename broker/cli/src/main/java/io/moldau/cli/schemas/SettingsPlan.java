@@ -44,9 +44,25 @@ final class SettingsPlan {
         // With one context, the target needs to know of none.
         var fromRoot =
                 plan(RegistryContent.ROOT, Map.of(), shared.isEmpty() && contexts.size() > 1);
+        if (!fromRoot.isEmpty()) {
+            notices.add(
+                    "The configuration of %s is not copied, because %s. The copied contexts or subjects get it as their own."
+                            .formatted(
+                                    RegistryContent.ROOT,
+                                    shared.isEmpty()
+                                            ? "the source has only one context"
+                                            : "the target has other subjects"));
+        }
         var fromContext = new HashMap<String, Map<String, Object>>();
         for (var context : contexts) {
             fromContext.put(context, plan(context, fromRoot, !shared.contains(context)));
+            if (!fromContext.get(context).isEmpty()) {
+                notices.add(
+                        "The configuration of %s is not copied, because the target has other subjects there. Each copied subject gets it as its own: %s."
+                                .formatted(
+                                        context.isEmpty() ? "the default context" : context,
+                                        String.join(", ", fromContext.get(context).keySet())));
+            }
             if (source.modes().getOrDefault(context, "IMPORT").equals("IMPORT")) {
                 continue;
             }

@@ -5,6 +5,7 @@ import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.common.SignalNotice;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.backup.BackupReply;
 import java.time.Duration;
@@ -43,25 +44,10 @@ public abstract class ClusterBackupCommand extends FormattedCommand {
     /// @param onSignal is printed if Ctrl-C ends the wait
     protected final <T> T await(String onSignal, Wait<T> wait) throws InterruptedException {
         var progress = new ProgressLine(asJson() ? session().withoutTerminal() : session());
-        var hook =
-                new Thread(
-                        () -> {
-                            if (session().terminal()) {
-                                session().err().println();
-                            }
-                            printNotice(onSignal);
-                        },
-                        "notice-on-signal");
-        Runtime.getRuntime().addShutdownHook(hook);
-        try {
+        try (var _ = new SignalNotice(session(), onSignal)) {
             return wait.run(progress);
         } finally {
             progress.clear();
-            try {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            } catch (IllegalStateException _) {
-                // A signal is ending the process.
-            }
         }
     }
 }

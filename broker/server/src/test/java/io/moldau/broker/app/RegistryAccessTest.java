@@ -19,6 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +133,8 @@ class RegistryAccessTest {
         assertThat(
                         List.of(
                                 producer.register("imported", record("a", "b?")),
-                                producer.send("POST /subjects/imported", body(record("a", "b?"), "")),
+                                producer.send(
+                                        "POST /subjects/imported", body(record("a", "b?"), "")),
                                 producer.send("POST /subjects/imported", body(record("c"), "")),
                                 viewer.register("imported", record("a", "c?")),
                                 user("stranger", "none").register("imported", record("a"))))
@@ -273,6 +275,37 @@ class RegistryAccessTest {
         assertThat(neighbor.add("typed-eu-value", "{'title':'Order'}", json)).isPositive();
     }
 
+    private static Path settingsOf(String user) throws IOException {
+        var settings = new Properties();
+        settings.putAll(nodes.clients().settings());
+        settings.compute("sasl.jaas.config", (_, login) -> login.toString().replace("root", user));
+        var file = directory.resolve(user + ".properties");
+        try (var out = Files.newOutputStream(file)) {
+            settings.store(out, null);
+        }
+        return file;
+    }
+
+    @Test
+    void anImportSaysThatItLacksALoginOrHasCopiedNothing() throws IOException {
+        anonymous.as("root").add("moving-value", "'int'", "");
+        user("mover", "moving", AclOperation.READ);
+        var file = settingsOf("mover");
+        var line =
+                "schemas import --from %s -b %s --command-config %s"
+                        .formatted(
+                                nodes.node(1).schemaRegistryUrl().orElseThrow(),
+                                InProcessNodes.address(nodes.node(1)),
+                                file);
+
+        assertThat(CommandResult.of(line).text()).contains("requires a login");
+        Files.writeString(
+                file,
+                "schema.registry.basic.auth.user.info=mover:" + TestNodes.PASSWORD,
+                StandardOpenOption.APPEND);
+        assertThat(CommandResult.of(line).text()).contains("Nothing was copied.");
+    }
+
     @Test
     void produceSendsNoPlainTextIfTheUserMayNotReadTheTopicsSchema() throws IOException {
         var root = anonymous.as("root");
@@ -280,14 +313,7 @@ class RegistryAccessTest {
         root.send("POST /associations", association("associated", "'subject':'locked'"));
         root.send("PUT /config/aliased-value", "{'alias':'locked'}");
         root.add("permitted-value", record("a"), "");
-        var settings = new Properties();
-        settings.putAll(nodes.clients().settings());
-        settings.compute(
-                "sasl.jaas.config", (_, login) -> login.toString().replace("root", "clerk"));
-        var file = directory.resolve("clerk.properties");
-        try (var out = Files.newOutputStream(file)) {
-            settings.store(out, null);
-        }
+        var file = settingsOf("clerk");
 
         for (var topic : List.of("aliased", "permitted", "associated")) {
             nodes.clients().createTopic(new NewTopic(topic, 1, (short) 1));

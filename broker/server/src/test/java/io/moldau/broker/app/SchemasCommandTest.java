@@ -253,6 +253,24 @@ class SchemasCommandTest {
     }
 
     @Test
+    void anImportNamesTheConfigurationsThatItGivesToTheSubjectsInstead() {
+        var target = start(1);
+        var source = start(2);
+        target.add("own", "'int'", "");
+        source.add("a", "'int'", "");
+        source.send("PUT /config", "{'compatibility':'NONE'}");
+        source.send("PUT /config/:.__GLOBAL:", "{'compatibility':'FULL'}");
+
+        for (var option : List.of("--dry-run ", "")) {
+            assertThat(run("schemas import %s--from %s".formatted(option, url(2))).assertSuccess())
+                    .contains(":.__GLOBAL: is not copied", "the default context is not copied");
+        }
+
+        assertThat(target.send("GET /config/a")).contains("NONE");
+        assertThat(target.send("GET /config")).contains("BACKWARD");
+    }
+
+    @Test
     void anImportChangesNothingIfAnIdHasAnotherSchema() {
         var target = start(1);
         var source = start(2);

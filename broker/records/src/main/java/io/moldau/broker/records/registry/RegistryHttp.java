@@ -124,7 +124,9 @@ public final class RegistryHttp implements RegistryTransport {
             throw new RegistryUnavailableException(
                     describe(
                             base,
-                            "rejected the login with status 401; check schema.registry.basic.auth.user.info or schema.registry.bearer.auth.token"),
+                            config.authorization() == null
+                                    ? "requires a login (status 401); set schema.registry.basic.auth.user.info or schema.registry.bearer.auth.token"
+                                    : "rejected the login with status 401; check schema.registry.basic.auth.user.info or schema.registry.bearer.auth.token"),
                     false);
         }
         if (status == 403) {
