@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 final class ConnectionShutdown {
     private static final Logger LOGGER = LoggerFactory.getLogger(ConnectionShutdown.class);
 
-    private static final long STOP_CHECK_INTERVAL_MS = 50;
-    private static final int STOP_CHECKS_MAX = 40;
+    private static final long STOP_CHECK_INTERVAL_MS = 25;
+    private static final int STOP_CHECKS_MAX = 80;
     private static final long RESET_CHECK_INTERVAL_MS = 100;
 
     /// The Linux TCP state of a socket after a reset.
@@ -207,16 +207,19 @@ final class ConnectionShutdown {
     /// `acks=0` does not retry, so its requests are read as long as they keep arriving, up to a
     /// time limit.
     void stop() {
-        scheduleStopCheck(STOP_CHECKS_MAX);
+        scheduleStopCheck(STOP_CHECKS_MAX, false);
     }
 
-    private void scheduleStopCheck(int remainingChecks) {
+    /// The input ends after two idle checks in a row. One proves nothing, because a busy event loop
+    /// can reach it without having read the socket.
+    private void scheduleStopCheck(int remainingChecks, boolean wasIdle) {
         sawNonRetriedRequest = false;
         ctx.executor()
                 .schedule(
                         () -> {
-                            if (remainingChecks > 1 && (sawNonRetriedRequest || !gate.isOpen())) {
-                                scheduleStopCheck(remainingChecks - 1);
+                            boolean isIdle = !sawNonRetriedRequest && gate.isOpen();
+                            if (remainingChecks > 1 && !(isIdle && wasIdle)) {
+                                scheduleStopCheck(remainingChecks - 1, isIdle);
                             } else {
                                 endInput();
                             }
