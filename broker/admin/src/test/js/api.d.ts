@@ -638,6 +638,10 @@ declare namespace Api {
     unavailableNodes: Array<UnavailableNode>;
     lastBackupMs: number | null;
   }
+  interface PartSubjects {
+    all: Array<string>;
+    current: Array<string>;
+  }
   interface PartitionLag {
     topic: string;
     partition: number;
@@ -940,9 +944,10 @@ declare namespace Api {
     unavailableNodes: Array<UnavailableNode>;
   }
   interface TopicSubjects {
-    hasKey: boolean;
-    hasValue: boolean;
+    key: PartSubjects;
+    value: PartSubjects;
     context: string;
+    validation: Record<string, string>;
   }
   interface TopicSummary {
     name: string;

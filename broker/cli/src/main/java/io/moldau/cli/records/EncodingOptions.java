@@ -28,7 +28,7 @@ final class EncodingOptions {
             names = "--value-subject",
             paramLabel = "NAME",
             description =
-                    "encode with the latest schema of this subject (default: an exported record's own schema, or TOPIC-value)")
+                    "encode with the latest schema of this subject (default: an exported record's own schema, or TOPIC-value); needs --value-format")
     private String valueSubject;
 
     @Option(
@@ -41,7 +41,7 @@ final class EncodingOptions {
             names = "--value-schema-id",
             paramLabel = "ID",
             description =
-                    "encode with this schema of the registry; with a schema file, write this id")
+                    "encode with this schema of the registry, which needs --value-format; with a schema file, write this id")
     private Integer valueSchemaId;
 
     @Option(names = "--key-schema-id", paramLabel = "ID", description = "the same for keys")
@@ -70,7 +70,7 @@ final class EncodingOptions {
         return formats.otherRegistry(properties).isEmpty();
     }
 
-    /// @param subjects see [Encoder#ofTopic]
+    /// @param subjects what the cluster knows; empty if only the registry can tell
     /// @param headers those of every record
     /// @param notices receives a line if the input may have been misread
     InputRecord.Encoders encoders(
@@ -82,19 +82,22 @@ final class EncodingOptions {
         Function<RecordPart, Encoder> encoderOf =
                 part -> {
                     var options = formats.of(part);
+                    var schemas =
+                            new TopicSchemas(
+                                    registry,
+                                    topic,
+                                    part.label(),
+                                    () -> true,
+                                    null,
+                                    subjects,
+                                    _ -> true);
                     var encoder =
                             part == RecordPart.KEY
-                                    ? encoder(options, registry, topic, keySchemaId, keySubject)
-                                    : encoder(
-                                            options, registry, topic, valueSchemaId, valueSubject);
+                                    ? encoder(options, schemas, keySchemaId, keySubject)
+                                    : encoder(options, schemas, valueSchemaId, valueSubject);
                     return isRaw || encoder.hasFormat() || part.hasSchemaHeader(headers)
                             ? encoder
-                            : Encoder.ofTopic(
-                                    part,
-                                    schemas(registry, topic, options),
-                                    subjects,
-                                    "To send the %s without a schema, set --raw or another --%s-format."
-                                            .formatted(part.label(), part.label()));
+                            : Encoder.ofTopic(part, schemas, advice(part.label()));
                 };
         var encoders =
                 new InputRecord.Encoders(
@@ -114,10 +117,15 @@ final class EncodingOptions {
         return encoders;
     }
 
+    private static Encoder.Advice advice(String part) {
+        return new Encoder.Advice(
+                "set --raw or another --%s-format".formatted(part),
+                "set --%s-subject and --%s-format".formatted(part, part));
+    }
+
     private static Encoder encoder(
             CodecOptions options,
-            CachingRegistryClient registry,
-            String topic,
+            TopicSchemas schemas,
             @Nullable Integer schemaId,
             @Nullable String subject) {
         if (!options.format().hasSchema()) {
@@ -126,7 +134,7 @@ final class EncodingOptions {
                     "--PART-schema-id and --PART-subject need --PART-format avro, protobuf or json_schema.",
                     options);
             // The registry shows whether a record of an earlier version's export was edited.
-            return Encoder.ofRegistry(options, schemas(registry, topic, options), null, null);
+            return Encoder.ofRegistry(options, schemas, null, null);
         }
         require(
                 subject == null || (schemaId == null && options.schema() == null),
@@ -139,15 +147,10 @@ final class EncodingOptions {
                     options);
             return Encoder.of(options, schemaId);
         }
-        if (!registry.exists()) {
+        if (!schemas.hasRegistry()) {
             throw FormatOptions.noSchema(options);
         }
-        return Encoder.ofRegistry(options, schemas(registry, topic, options), schemaId, subject);
-    }
-
-    private static TopicSchemas schemas(
-            CachingRegistryClient registry, String topic, CodecOptions options) {
-        return new TopicSchemas(registry, topic, options.part().label(), () -> true, null);
+        return Encoder.ofRegistry(options, schemas, schemaId, subject);
     }
 
     private static void require(boolean condition, String message, CodecOptions options) {

@@ -9,6 +9,7 @@ import io.moldau.broker.records.registry.RegistrySnapshot;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
@@ -153,6 +154,7 @@ public final class ProduceCommand extends MoldauCommand {
 
     private ProduceInput source;
     private ListenerRegistry ownRegistry;
+    private SubjectProbe probe;
     private @Nullable TopicValidator validator;
     private ImportRetention retention;
     private InputRecord.Encoders encoders;
@@ -182,19 +184,17 @@ public final class ProduceCommand extends MoldauCommand {
                 var own = new ListenerRegistry(properties)) {
             ownRegistry = own;
             commonHeaders = parsedHeaders();
-            var probe =
-                    encoding.usesOwnRegistry(properties)
-                            ? new SubjectProbe(client, properties, topic, registry)
-                            : null;
+            probe = new SubjectProbe(client, properties, topic, registry);
+            boolean usesOwn = encoding.usesOwnRegistry(properties);
             encoders =
                     encoding.encoders(
                             topic,
                             registry,
-                            probe == null ? Optional::empty : probe::subjects,
+                            usesOwn ? probe::subjects : Optional::empty,
                             commonHeaders,
                             this::printNotice);
             client.checkConnection(properties);
-            if (probe != null && encoders.value().dependsOnTopic()) {
+            if (usesOwn && encoders.value().dependsOnTopic()) {
                 var _ = probe.start(); // While the producer is created.
             }
             // Other lines are sent as they are read, also from a redirected file.
@@ -213,6 +213,11 @@ public final class ProduceCommand extends MoldauCommand {
     /// Reports each invalid line, up to a limit.
     private int dryRun(Properties properties) throws Exception {
         var limits = TopicLimits.of(client, topic, properties);
+        if (!TopicLimits.mayWrite(client, topic)) {
+            throw CliException.failure(
+                    "No record can be sent: you are not authorized for Write on topic %s."
+                            .formatted(topic));
+        }
         encodeCommonKey();
         validator = validatorOf(limits);
         long valid = 0;
@@ -255,6 +260,10 @@ public final class ProduceCommand extends MoldauCommand {
         printNotice(
                 "%s can be sent to %s. No record was sent."
                         .formatted(Words.count(valid, "record"), topic));
+        if (!limits.hasSettings()) {
+            printNotice(
+                    "Not checked, because that needs DescribeConfigs on the topic: its max.message.bytes, and whether it is compacted and so needs keys.");
+        }
         return ExitStatus.OK;
     }
 
@@ -271,7 +280,10 @@ public final class ProduceCommand extends MoldauCommand {
     }
 
     private @Nullable TopicValidator validatorOf(TopicLimits limits) {
-        var rule = limits.validation();
+        var rule =
+                limits.hasSettings()
+                        ? limits.validation()
+                        : ValidationRule.of(topic, probe.validation());
         return rule == null || !rule.rejects()
                 ? null
                 : new TopicValidator(rule, new RegistrySnapshot(ownRegistry));
@@ -292,6 +304,9 @@ public final class ProduceCommand extends MoldauCommand {
                 throw unknown;
             }
             validator = null;
+            printNotice(
+                    "The input was not checked against the topic's validation, so the broker may reject a part of it. "
+                            + unknown.getMessage());
         }
     }
 

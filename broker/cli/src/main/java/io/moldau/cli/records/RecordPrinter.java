@@ -2,6 +2,7 @@ package io.moldau.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.Decoder;
@@ -32,6 +33,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,7 @@ final class RecordPrinter {
     private final RecordFormat text;
     private final RecordSelector selector;
     private final CachingRegistryClient registry;
+    private final Function<String, Supplier<Optional<TopicSubjects>>> subjectsOf;
     private final Map<RecordPart, CodecOptions> options = new EnumMap<>(RecordPart.class);
     private final Map<String, RecordView.Decoders> decodersByTopic = new HashMap<>();
 
@@ -68,18 +72,21 @@ final class RecordPrinter {
     private @Nullable String missingField;
 
     /// @param text the format of a record for [Format#TABLE]
+    /// @param subjectsOf returns what the cluster knows of a topic, see [TopicSchemas]
     RecordPrinter(
             CliSession session,
             Format format,
             RecordFormat text,
             RecordSelector selector,
             FormatOptions formats,
-            CachingRegistryClient registry) {
+            CachingRegistryClient registry,
+            Function<String, Supplier<Optional<TopicSubjects>>> subjectsOf) {
         this.session = session;
         this.format = format;
         this.text = text;
         this.selector = selector;
         this.registry = registry;
+        this.subjectsOf = subjectsOf;
         for (var part : RecordPart.values()) {
             options.put(part, formats.of(part));
             options.get(part).requireType();
@@ -112,18 +119,28 @@ final class RecordPrinter {
     private RecordView.Decoders decoders(String topic) {
         var decoders = decodersByTopic.get(topic);
         if (decoders == null) {
+            var subjects = subjectsOf.apply(topic);
             decoders =
                     new RecordView.Decoders(
-                            decoder(topic, RecordPart.KEY), decoder(topic, RecordPart.VALUE));
+                            decoder(topic, RecordPart.KEY, subjects),
+                            decoder(topic, RecordPart.VALUE, subjects));
             decodersByTopic.put(topic, decoders);
         }
         return decoders;
     }
 
-    private Decoder decoder(String topic, RecordPart part) {
+    private Decoder decoder(
+            String topic, RecordPart part, Supplier<Optional<TopicSubjects>> subjects) {
         return new Decoder(
                 options.get(part),
-                new TopicSchemas(registry, topic, part.label(), this::onSlowRegistry, null));
+                new TopicSchemas(
+                        registry,
+                        topic,
+                        part.label(),
+                        this::onSlowRegistry,
+                        null,
+                        subjects,
+                        _ -> true));
     }
 
     /// Lets the formats be guessed from the records that are about to be printed.

@@ -7,6 +7,8 @@ import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.records.registry.CachingRegistryClient;
+import io.moldau.broker.records.registry.RegistryUnavailableException;
+import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.EnvelopeClient;
@@ -15,20 +17,26 @@ import io.moldau.proto.admin.PageResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Asks one broker whether a topic has subjects in the cluster's own registry. Any node knows that,
+/// Asks one broker which subjects a topic has in the cluster's own registry. Any node knows that,
 /// so a topic without a subject depends neither on the registry nor on the other nodes. Not
 /// thread-safe.
 @NullMarked
 final class SubjectProbe {
-    private static final TopicSubjects NONE = new TopicSubjects(false, false, "");
+    private static final TopicSubjects NONE = TopicSubjects.none();
+
+    /// A consumer can run for long, and the topic can get an association in that time.
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ClientOptions client;
     private final Properties properties;
@@ -37,6 +45,9 @@ final class SubjectProbe {
 
     /// Empty if the broker has not decided the request.
     private @Nullable CompletableFuture<Optional<TopicSubjects>> response;
+
+    private @Nullable CompletableFuture<Optional<TopicSubjects>> refresh;
+    private long requestedNanos;
 
     SubjectProbe(
             ClientOptions client,
@@ -52,17 +63,44 @@ final class SubjectProbe {
     /// Sends the request in the background, unless it has been sent.
     CompletableFuture<Optional<TopicSubjects>> start() {
         if (response == null) {
-            response =
-                    CompletableFuture.supplyAsync(
-                            this::request,
-                            task -> Thread.ofPlatform().daemon().name("subject-probe").start(task));
+            response = requestInBackground();
         }
         return response;
     }
 
+    private CompletableFuture<Optional<TopicSubjects>> requestInBackground() {
+        requestedNanos = System.nanoTime();
+        return CompletableFuture.supplyAsync(
+                this::request,
+                task -> Thread.ofPlatform().daemon().name("subject-probe").start(task));
+    }
+
     /// Returns empty if only the registry can tell.
+    ///
+    /// @throws RegistryUnavailableException if no broker responds
     Optional<TopicSubjects> subjects() {
         return await().or(() -> registry.exists() ? Optional.empty() : Optional.of(NONE));
+    }
+
+    /// Like [#subjects], and follows changes without waiting for them.
+    Optional<TopicSubjects> recentSubjects() {
+        if (refresh != null && refresh.isDone()) {
+            if (!refresh.isCompletedExceptionally() && refresh.join().isPresent()) {
+                response = refresh;
+            }
+            refresh = null;
+        }
+        if (response != null
+                && refresh == null
+                && System.nanoTime() - requestedNanos > REFRESH_NANOS) {
+            refresh = requestInBackground();
+        }
+        return subjects();
+    }
+
+    /// Returns the topic's settings for schema validation; none if the broker does not tell them.
+    Map<String, String> validation() {
+        return await().map(TopicSubjects::validation).orElse(Map.of());
     }
 
     private Optional<TopicSubjects> await() {
@@ -76,8 +114,17 @@ final class SubjectProbe {
                 throw CliErrors.toCliException(failure);
             }
             response = null;
-            response = start().exceptionally(_ -> Optional.empty());
-            return response.join();
+            try {
+                return start().join();
+            } catch (CompletionException failure) {
+                // Without the topic's context, an id could name another schema.
+                throw new RegistryUnavailableException(
+                        CodecException.of(
+                                        "No broker has returned the subjects of topic " + topic,
+                                        Objects.requireNonNull(failure.getCause()))
+                                .getMessage(),
+                        false);
+            }
         }
     }
 
@@ -92,6 +139,9 @@ final class SubjectProbe {
                     ApiRoutes.PREFIX + "/topics/" + URLEncoder.encode(topic, UTF_8) + "/subjects";
             var request = PageRequest.newBuilder().setMethod("GET").setTarget(target).build();
             var page = envelopes.send(broker, request, PageResponse.parser());
+            if (page.getStatus() == 429 || page.getStatus() >= 500) {
+                throw new IOException("the request failed with status " + page.getStatus());
+            }
             return page.getStatus() == 200
                     ? Optional.of(
                             (TopicSubjects)

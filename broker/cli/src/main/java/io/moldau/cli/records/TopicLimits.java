@@ -12,8 +12,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -25,13 +27,16 @@ import org.jspecify.annotations.Nullable;
 
 /// What an existing topic requires of records. A setting that the user may not read is not checked.
 ///
-/// @param validation null if the topic has none; [#check] does not apply it
+/// @param hasSettings false if the user may not describe the topic's settings
+/// @param validation null if the topic has none, or without `hasSettings`; [#check] does not apply
+///   it
 @NullMarked
 public record TopicLimits(
         String topic,
         int partitionCount,
         boolean needsKeys,
         int batchBytesMax,
+        boolean hasSettings,
         @Nullable ValidationRule validation) {
     /// Fails if the topic does not exist. Unlike a producer's request for metadata, this creates
     /// none.
@@ -75,7 +80,22 @@ public record TopicLimits(
                         .filter(bytes -> !bytes.isEmpty() && !isCompressed)
                         .map(Integer::parseInt)
                         .orElse(Integer.MAX_VALUE),
+                config.isPresent(),
                 config.map(each -> ValidationRule.of(topic, settingsOf(each))).orElse(null));
+    }
+
+    /// Returns false if the cluster says that the user may not write the topic.
+    static boolean mayWrite(ClientOptions client, String topic) throws Exception {
+        try (var admin = client.admin()) {
+            var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+            var operations =
+                    admin.describeTopics(List.of(topic), options)
+                            .topicNameValues()
+                            .get(topic)
+                            .get()
+                            .authorizedOperations();
+            return operations == null || operations.contains(AclOperation.WRITE);
+        }
     }
 
     static Map<String, String> settingsOf(Config config) {

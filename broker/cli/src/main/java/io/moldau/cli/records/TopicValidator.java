@@ -8,6 +8,7 @@ import io.moldau.broker.records.validation.SchemaCatalog;
 import io.moldau.broker.validation.rule.InvalidRecord;
 import io.moldau.broker.validation.rule.ValidationRule;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +16,33 @@ import org.jspecify.annotations.Nullable;
 /// Runs the leader's validation in a command. Not thread-safe.
 @NullMarked
 final class TopicValidator {
-    private record Entry(RegistrySnapshot registry, String context, Object id)
+    private record Catalog(RegistrySnapshot registry) implements SchemaCatalog {
+        @Override
+        public List<String> subjectsFor(String subject) {
+            return registry.subjectsFor(subject);
+        }
+
+        @Override
+        public boolean hasId(String subject, int id, String own) {
+            return registry.hasId(subject, id, own);
+        }
+
+        @Override
+        public Entry find(String context, Object id) {
+            return new Named(registry, context, id);
+        }
+    }
+
+    private record Named(RegistrySnapshot registry, String context, Object id)
             implements SchemaCatalog.Entry {
         @Override
         public boolean isIn(String subject) {
-            return registry.isIn(subject, id);
+            return registry.isIn(subject, context, id);
+        }
+
+        @Override
+        public boolean exists() {
+            return registry.mayExist(context, id);
         }
 
         @Override
@@ -39,7 +62,7 @@ final class TopicValidator {
     }
 
     private RecordValidator newValidator() {
-        return new RecordValidator(rule, (context, id) -> new Entry(registry, context, id));
+        return new RecordValidator(rule, new Catalog(registry));
     }
 
     /// Returns null if the record passes.

@@ -29,6 +29,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -144,10 +145,15 @@ public final class ValidateCommand extends FormattedCommand {
     private Map<String, String> topicSettings() throws Exception {
         try (var admin = client.admin()) {
             var _ = Lookups.existingTopic(admin, topic);
-            var settings =
-                    new HashMap<>(
-                            TopicLimits.settingsOf(
-                                    Lookups.config(admin, ConfigResource.Type.TOPIC, topic).get()));
+            var config =
+                    Lookups.find(
+                                    Lookups.config(admin, ConfigResource.Type.TOPIC, topic),
+                                    TopicAuthorizationException.class)
+                            .orElseThrow(() ->
+                                    CliException.failure(
+                                            "Cannot read the validation settings: you are not authorized for DescribeConfigs on topic %s."
+                                                    .formatted(topic)));
+            var settings = new HashMap<>(TopicLimits.settingsOf(config));
             settings.putAll(overrides);
             return settings;
         }

@@ -205,7 +205,7 @@ class SchemaValidationTest {
                         each ->
                                 assertThat(each)
                                         .startsWith(
-                                                "5 The value has the schema 999999, which is not"),
+                                                "5 The value has the schema 999999, which the registry does not have"),
                         each -> assertThat(each).startsWith("6 ").contains("Field 'count'"));
     }
 
@@ -237,7 +237,7 @@ class SchemaValidationTest {
         assertThat(errorOf("guids", withHeader(null, value(id, 2, 2)))).isNull();
         assertThat(errorOf("guids", withHeader(prefix, new byte[] {2}))).contains("Field 'price'");
         assertThat(errorOf("guids", withHeader(unknown, value(id, 2, 2))))
-                .contains("is not a version");
+                .contains("the registry does not have");
         assertThat(errorOf("guids", withHeader(TEXT, value(id, 2, 2))))
                 .contains("__value_schema_id");
     }
@@ -247,11 +247,11 @@ class SchemaValidationTest {
         int id = createTopic("by-record", Map.of(VALUE_STRATEGY, RECORD_NAME_STRATEGY));
         createTopic("by-both", Map.of(VALUE_STRATEGY, TOPIC_RECORD_NAME_STRATEGY));
         var record = new SimpleRecord(value(id, 2, 2));
-        assertThat(errorOf("by-record", record)).contains("'TYPE'");
+        assertThat(errorOf("by-record", record)).contains("under the name of its record type");
 
         registry.add("Order", PAIR, "");
         assertThat(errorOf("by-record", record)).isNull();
-        assertThat(errorOf("by-both", record)).contains("'by-both-TYPE'");
+        assertThat(errorOf("by-both", record)).contains("under 'by-both-' and the name of its");
 
         registry.add("by-both-Order", PAIR, "");
         assertThat(errorOf("by-both", record)).isNull();
@@ -265,6 +265,9 @@ class SchemaValidationTest {
         assertThat(errorOf("scoped", new SimpleRecord(value(id, 2)))).isNull();
         assertThat(errorOf("scoped", new SimpleRecord(value(id, 2, 2)))).contains("does not match");
         assertThat(errorOf("scoped", new SimpleRecord(value(id + 1, 2))))
+                .contains("does not have in the context '.shop'");
+        int other = registry.add(":.shop:other-value", record("other"), "");
+        assertThat(errorOf("scoped", new SimpleRecord(value(other, 2))))
                 .contains("':.shop:scoped-value'");
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.model;
 
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +27,24 @@ public final class SchemaModel {
     public record SubjectRequest(
             String subject, @Nullable Integer version, @Nullable Integer against) {}
 
-    /// Whether `TOPIC-key` and `TOPIC-value` have a version that is not deleted.
+    /// The subjects of a topic's keys or values, with the prefixes of their contexts.
     ///
+    /// @param all `TOPIC-key` or `TOPIC-value`, or the target of that alias, if it has versions;
+    ///   then the associated subjects. An id belongs to the context of the first one that has it
+    /// @param current those whose latest version may encode new records
+    public record PartSubjects(List<String> all, List<String> current) {}
+
     /// @param context the prefix of the context that the topic's settings name, such as `:.shop:`;
     ///   empty for the default one
-    public record TopicSubjects(boolean hasKey, boolean hasValue, String context) {}
+    /// @param validation the topic's settings for schema validation; empty unless the user may read
+    ///   or write the topic, or describe its settings
+    public record TopicSubjects(
+            PartSubjects key, PartSubjects value, String context, Map<String, String> validation) {
+        public static TopicSubjects none() {
+            var none = new PartSubjects(List.of(), List.of());
+            return new TopicSubjects(none, none, "", Map.of());
+        }
+    }
 
     public record SchemaVersion(int version, int id, boolean deleted, long registeredAtMs) {}
 

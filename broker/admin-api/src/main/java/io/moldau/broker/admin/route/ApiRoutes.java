@@ -406,7 +406,7 @@ public final class ApiRoutes {
     public static final ApiRoute<TopicRequest, TopicSubjects> TOPIC_SUBJECTS =
             route("GET /topics/{topic}/subjects", TopicRequest.class, TopicSubjects.class)
                     .summary(
-                            "Tells whether the cluster has a subject for the topic's keys and values")
+                            "Returns the subjects of the topic's keys and values, and its schema validation")
                     .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
     public static final ApiRoute<RegistryRead, Download> REGISTRY_READ =
             route("GET /registry", RegistryRead.class, Download.class)

@@ -18,16 +18,23 @@ import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
+import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.validation.RegistryChecks;
 import io.moldau.broker.validation.rule.ValidationRule;
+import io.moldau.metadata.schema.SubjectImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +44,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecordCodecs {
     /// Records can be produced without a majority, so they must not wait long for one.
     private static final long CATCH_UP_TIMEOUT_MS = 1_000;
+
+    private static final Encoder.Advice ADVICE =
+            new Encoder.Advice("select the format text", "set a format and the subject");
 
     private final Map<String, String> settings = new HashMap<>();
     private final @Nullable LocalRegistry own;
@@ -68,77 +78,144 @@ public final class RecordCodecs {
     ///   registry causes an error on the record.
     RecordView.Decoders decoders(
             ApiCall call, String topic, RecordQuery query, boolean waitsForRegistry) {
+        var subjects = lazySubjects(call, topic);
         return new RecordView.Decoders(
                 decoder(
                         call,
                         topic,
                         CodecOptions.of(RecordPart.KEY, query.keyFormat()),
+                        subjects,
                         waitsForRegistry),
                 decoder(
                         call,
                         topic,
                         CodecOptions.of(RecordPart.VALUE, query.valueFormat()),
+                        subjects,
                         waitsForRegistry));
     }
 
     private Decoder decoder(
-            ApiCall call, String topic, CodecOptions options, boolean waitsForRegistry) {
+            ApiCall call,
+            String topic,
+            CodecOptions options,
+            Supplier<Optional<TopicSubjects>> subjects,
+            boolean waitsForRegistry) {
         var source = options.needsRegistry() ? requireRegistry(options.format()) : registry();
         return new Decoder(
                 options,
                 source == null
                         ? null
-                        : schemas(call, source, topic, options.part(), waitsForRegistry));
+                        : schemas(call, source, topic, options.part(), subjects, waitsForRegistry));
     }
 
     Encoder encoder(ApiCall call, RecordPart part, String topic, Encoding encoding) {
         var options = new CodecOptions(part, encoding.format(), null, true, encoding.messageType());
-        return encoding.format().hasSchema()
-                ? Encoder.ofRegistry(
-                        options,
-                        schemas(call, requireRegistry(encoding.format()), topic, part, true),
-                        encoding.schemaId(),
-                        encoding.subject())
-                : Encoder.of(options, null);
+        if (!encoding.format().hasSchema()) {
+            return Encoder.of(options, null);
+        }
+        var source = requireRegistry(encoding.format());
+        var subjects = lazySubjects(call, topic);
+        if (encoding.schemaId() == null && encoding.subject() == null) {
+            subjects.get()
+                    .ifPresent(known -> requireDescribe(call, topic, part.of(known).current()));
+        }
+        return Encoder.ofRegistry(
+                options,
+                schemas(call, source, topic, part, subjects, true),
+                encoding.schemaId(),
+                encoding.subject());
     }
 
     /// Returns the encoder for text without an encoding.
     Encoder topicEncoder(ApiCall call, RecordPart part, String topic, List<Header> headers) {
-        var remedy =
-                "To send the %s without a schema, select the format text.".formatted(part.label());
-        Optional<TopicSubjects> subjects =
-                RegistryConfig.of(settings).isPresent()
-                        ? Optional.empty()
-                        : Optional.of(subjectsOf(call, topic));
-        if (!subjects.map(part::hasSubject).orElse(true) || part.hasSchemaHeader(headers)) {
-            return Encoder.of(CodecOptions.of(part, null), null);
+        var plain = Encoder.of(CodecOptions.of(part, null), null);
+        if (part.hasSchemaHeader(headers)) {
+            return plain;
         }
+        var subjects = lazySubjects(call, topic);
         var source = registry();
-        if (source == null) {
-            throw ApiException.invalid(
-                    "The topic has the subject '%s-%s', but this node serves no schema registry. Use a node that has schema.registry.listen. %s"
-                            .formatted(topic, part.label(), remedy));
+        var known = subjects.get().orElse(null);
+        if (known != null) {
+            var current = part.of(known).current();
+            var rule = ValidationRule.of(topic, known.validation());
+            boolean isValidated = rule != null && rule.strategyOf(part.label()) != null;
+            if (current.isEmpty() && !isValidated) {
+                return plain;
+            }
+            requireDescribe(call, topic, current);
+            if (source == null) {
+                throw ApiException.invalid(
+                        "The topic's %ss have a schema, but this node serves no schema registry. Use a node that has schema.registry.listen.%s"
+                                .formatted(
+                                        part.label(),
+                                        isValidated && rule.rejects()
+                                                ? ""
+                                                : " To send the %s without a schema, %s."
+                                                        .formatted(
+                                                                part.label(),
+                                                                ADVICE.withoutSchema())));
+            }
         }
-        return Encoder.ofTopic(
-                        part, schemas(call, source, topic, part, true), () -> subjects, remedy)
-                .forText();
+        var encoder =
+                Encoder.ofTopic(part, schemas(call, source, topic, part, subjects, true), ADVICE);
+        try {
+            return encoder.forText();
+        } catch (RegistryUnavailableException failure) {
+            throw encoder.isRefused() ? ApiException.invalid(failure.getMessage()) : failure;
+        }
+    }
+
+    /// The target of an alias and an associated subject keep their own permissions.
+    private static void requireDescribe(ApiCall call, String topic, List<String> subjects) {
+        for (var subject : subjects) {
+            var owner = SubjectImage.topicOf(subject);
+            if (!owner.equals(topic)) {
+                call.authorize(
+                        AclOperation.DESCRIBE,
+                        Resource.topic(owner),
+                        ApiKeys.METADATA,
+                        "DescribeSchemas");
+            }
+        }
+    }
+
+    /// Returns a supplier that reads the subjects once. They are unknown for another registry.
+    private Supplier<Optional<TopicSubjects>> lazySubjects(ApiCall call, String topic) {
+        if (RegistryConfig.of(settings).isPresent()) {
+            return Optional::empty;
+        }
+        var known = new AtomicReference<TopicSubjects>();
+        return () -> {
+            if (known.get() == null) {
+                known.set(subjectsOf(call, topic));
+            }
+            return Optional.of(known.get());
+        };
     }
 
     /// Reads the metadata, which a node without a registry has too.
     public static TopicSubjects subjectsOf(ApiCall call, String topic) {
         call.cluster().catchUp(CATCH_UP_TIMEOUT_MS);
         var cluster = call.cluster().image();
-        var image = cluster.schemas();
-        var settings = cluster.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
-        var context = ValidationRule.of(topic, settings, true, true).qualified("");
-        Predicate<RecordPart> hasSubject =
-                part -> {
-                    var name = context + topic + "-" + part.label();
-                    return image.subject(image.resolveAlias(name)).latest() != null
-                            || image.associatedWith(name).findAny().isPresent();
-                };
+        var validation =
+                new TreeMap<>(
+                        cluster.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)));
+        validation.keySet().removeIf(name -> !ValidationRule.isSetting(name));
+        var context = ValidationRule.of(topic, validation, true, true).qualified("");
+        if (!validation.isEmpty()
+                && Stream.of(AclOperation.WRITE, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS)
+                        .noneMatch(operation -> may(call, operation, topic))) {
+            validation.clear();
+        }
         return new TopicSubjects(
-                hasSubject.test(RecordPart.KEY), hasSubject.test(RecordPart.VALUE), context);
+                RegistryChecks.subjectsFor(cluster.schemas(), context + topic + "-key"),
+                RegistryChecks.subjectsFor(cluster.schemas(), context + topic + "-value"),
+                context,
+                validation);
+    }
+
+    private static boolean may(ApiCall call, AclOperation operation, String topic) {
+        return !call.permitted(operation, ResourceType.TOPIC, List.of(topic)).isEmpty();
     }
 
     private static TopicSchemas schemas(
@@ -146,13 +223,16 @@ public final class RecordCodecs {
             CachingRegistryClient registry,
             String topic,
             RecordPart part,
+            Supplier<Optional<TopicSubjects>> subjects,
             boolean waitsForRegistry) {
         return new TopicSchemas(
                 registry,
                 topic,
                 part.label(),
                 () -> waitsForRegistry,
-                others -> mayUseSchemaOf(call, others));
+                others -> mayUseSchemaOf(call, others),
+                subjects,
+                subject -> may(call, AclOperation.DESCRIBE, SubjectImage.topicOf(subject)));
     }
 
     /// The node lends its login for the registry, so the user must be able to read a topic that has

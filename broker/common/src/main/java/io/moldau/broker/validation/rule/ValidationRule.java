@@ -109,6 +109,13 @@ public record ValidationRule(
         };
     }
 
+    /// Returns null if the part is not validated.
+    ///
+    /// @param part `key` or `value`
+    public @Nullable Strategy strategyOf(String part) {
+        return part.equals("key") ? key : value;
+    }
+
     /// Returns true if a check has to parse the record's schema.
     public boolean parsesSchemas() {
         return checksPayload

@@ -1,7 +1,6 @@
 package io.moldau.broker.records.codec;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
-import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.schema.AvroBytes;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class Encoder {
     /// @param id null if the payloads have no prefix
     private record Selected(@Nullable Integer id, Schema schema) {}
+
+    /// What a tool's user can do, each as the end of a sentence.
+    ///
+    /// @param withoutSchema how to send data unchanged
+    /// @param selectingSubject how to encode with another subject than the topic's
+    public record Advice(String withoutSchema, String selectingSubject) {}
 
     private record Target(@Nullable Integer id, PayloadCodec type) {}
 
@@ -85,14 +89,10 @@ public final class Encoder {
 
     /// Returns an encoder without a format, whose [#forText] has that of the topic's subject.
     ///
-    /// @param subjects see [TopicFormat], also for `remedy`
-    public static Encoder ofTopic(
-            RecordPart part,
-            TopicSchemas schemas,
-            Supplier<Optional<TopicSubjects>> subjects,
-            String remedy) {
+    /// @param advice see [TopicFormat]
+    public static Encoder ofTopic(RecordPart part, TopicSchemas schemas, Advice advice) {
         var encoder = new Encoder(CodecOptions.of(part, null), schemas, null);
-        encoder.topicFormat = new TopicFormat(part, schemas, subjects, remedy);
+        encoder.topicFormat = new TopicFormat(part, schemas, advice);
         return encoder;
     }
 
@@ -101,21 +101,21 @@ public final class Encoder {
     /// @throws CodecException if the topic may have a subject that cannot be read
     public Encoder forText() {
         if (textEncoder == null) {
-            var format =
-                    topicFormat == null || hasFormat() ? null : topicFormat.find().orElse(null);
+            var format = topicFormat == null || hasFormat() ? null : topicFormat.forText();
             if (format == null) {
                 textEncoder = this;
             } else {
-                textEncoder =
-                        new Encoder(
-                                CodecOptions.of(options.part(), format),
-                                topicFormat.schemas(),
-                                null);
+                textEncoder = new Encoder(CodecOptions.of(options.part(), format), schemas, null);
                 textEncoder.avroBytes = avroBytes;
                 textEncoder.topicFormat = topicFormat;
             }
         }
         return textEncoder;
+    }
+
+    /// Returns true if [#forText()] has failed for a reason that a retry does not change.
+    public boolean isRefused() {
+        return topicFormat != null && topicFormat.isRefused();
     }
 
     /// Applies a user's selection to a result of [#forText()]. The arguments are those of
@@ -267,9 +267,7 @@ public final class Encoder {
             var found =
                     typeName != null
                             ? schemas.latestWith(typeName)
-                            : message != null
-                                    ? schemas.latest(schemas.subject())
-                                    : schemas.latestOfOnlyType();
+                            : message != null ? schemas.latest() : schemas.latestOfOnlyType();
             options.requireFormatOf(found.schema(), found.id());
             chosen = new Selected(found.id(), found.schema());
         }

@@ -1,5 +1,6 @@
 package io.moldau.broker.records.codec;
 
+import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import java.util.List;
 import java.util.Locale;
@@ -20,8 +21,8 @@ public enum RecordPart {
         return this == KEY ? "__key_schema_id" : "__value_schema_id";
     }
 
-    public boolean hasSubject(TopicSubjects subjects) {
-        return this == KEY ? subjects.hasKey() : subjects.hasValue();
+    public PartSubjects of(TopicSubjects subjects) {
+        return this == KEY ? subjects.key() : subjects.value();
     }
 
     public boolean hasSchemaHeader(List<Header> headers) {

@@ -1,12 +1,11 @@
 package io.moldau.broker.records.codec;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
-import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.validation.rule.ValidationRule.Strategy;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,24 +14,55 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class TopicFormat {
     private final RecordPart part;
-    private final Supplier<Optional<TopicSubjects>> subjects;
-    private final String remedy;
-    private TopicSchemas schemas;
+    private final TopicSchemas schemas;
+    private final Encoder.Advice advice;
     private boolean isKnown;
     private @Nullable DataFormat format;
     private @Nullable CodecException failure;
 
-    /// @param subjects what the cluster knows; empty if only the registry can tell
-    /// @param remedy a sentence that tells the user how to send data without the schema
-    TopicFormat(
-            RecordPart part,
-            TopicSchemas schemas,
-            Supplier<Optional<TopicSubjects>> subjects,
-            String remedy) {
+    /// Kept, because the cluster may not respond when a failure is described.
+    private String subject;
+
+    private @Nullable Strategy strategy;
+    private boolean isRejecting;
+
+    TopicFormat(RecordPart part, TopicSchemas schemas, Encoder.Advice advice) {
         this.part = part;
         this.schemas = schemas;
-        this.subjects = subjects;
-        this.remedy = remedy;
+        this.advice = advice;
+        subject = schemas.topic() + "-" + part.label();
+    }
+
+    /// Returns null if text is sent as it is, which no validated topic expects.
+    ///
+    /// @throws RegistryUnavailableException as [#find] does
+    @Nullable DataFormat forText() {
+        var found = find().orElse(null);
+        if (found == null && strategy != null) {
+            var cause =
+                    strategy == Strategy.TOPIC_NAME
+                            ? "but there is no subject '%s'. Register its schema first."
+                                    .formatted(subject)
+                            : "and names their subjects after their record types. To select one, %s."
+                                    .formatted(advice.selectingSubject());
+            throw new RegistryUnavailableException(
+                    "Topic %s validates its %ss, %s%s"
+                            .formatted(schemas.topic(), part.label(), cause, remedy()),
+                    false);
+        }
+        return found;
+    }
+
+    boolean isRefused() {
+        return !(failure instanceof RegistryUnavailableException);
+    }
+
+    /// Returns a sentence after a space, or nothing if the topic rejects data without a schema.
+    private String remedy() {
+        return isRejecting
+                ? ""
+                : " To send the %s without a schema, %s."
+                        .formatted(part.label(), advice.withoutSchema());
     }
 
     /// Returns empty if there is no such subject.
@@ -49,31 +79,29 @@ final class TopicFormat {
         }
         if (failure != null) {
             throw new RegistryUnavailableException(
-                    "Cannot read the subject '%s', whose schema would encode the data. %s %s"
-                            .formatted(schemas.subject(), failure.getMessage(), remedy),
+                    "Cannot read the subject '%s', whose schema would encode the data. %s%s"
+                            .formatted(subject, failure.getMessage(), remedy()),
                     false);
         }
         return Optional.ofNullable(format);
     }
 
     private @Nullable DataFormat lookUp() {
-        var known = subjects.get().orElse(null);
+        subject = schemas.subject();
+        var rule = schemas.validation().orElse(null);
+        strategy = rule == null ? null : rule.strategyOf(part.label());
+        isRejecting = rule != null && strategy != null && rule.rejects();
+        var known = schemas.known().orElse(null);
         if (known == null) {
             return schemas.findFormat().orElse(null);
         }
-        if (!part.hasSubject(known)) {
+        if (known.current().isEmpty()) {
             return null;
         }
-        schemas = schemas.inContext(known.context());
         return schemas.findFormat()
                 .orElseThrow(() ->
                         new CodecException(
                                 "The cluster has it, but its registry does not return it."));
-    }
-
-    /// Returns the schemas in the context in which [#find] has found the subject.
-    TopicSchemas schemas() {
-        return schemas;
     }
 
     /// Like [#find], but empty while the registry is unavailable.
@@ -91,7 +119,7 @@ final class TopicFormat {
     /// Adds to a failure why the data needs a schema.
     CodecException explain(@Nullable String cause) {
         return new CodecException(
-                "%s The topic has the %s subject '%s'. %s"
-                        .formatted(cause, find().orElseThrow().label(), schemas.subject(), remedy));
+                "%s The topic has the %s subject '%s'.%s"
+                        .formatted(cause, find().orElseThrow().label(), subject, remedy()));
     }
 }

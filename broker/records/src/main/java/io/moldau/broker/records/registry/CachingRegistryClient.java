@@ -8,7 +8,6 @@ import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.schema.SchemaParser;
 import io.moldau.broker.records.value.CodecException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +44,8 @@ public final class CachingRegistryClient implements AutoCloseable {
     private record SchemaKey(Object id, String subject) {}
 
     private record SubjectsKey(Object id, String subject, String topic) {}
+
+    private record AssociationsKey(String subject) {}
 
     private record VersionKey(String subject, int version) {}
 
@@ -98,8 +99,7 @@ public final class CachingRegistryClient implements AutoCloseable {
                         });
     }
 
-    /// Returns the subjects that have the schema that [#schema] returns. `subject` stands for those
-    /// that its topic is associated with too.
+    /// Returns the subjects that have the schema that [#schema] returns.
     List<String> subjects(Object id, String subject, String topic, BooleanSupplier keepWaiting) {
         return List.of(
                 (String[])
@@ -107,17 +107,27 @@ public final class CachingRegistryClient implements AutoCloseable {
                                 new SubjectsKey(id, subject, topic),
                                 keepWaiting,
                                 download -> {
-                                    var subjects = new ArrayList<>(download.subjects(id, subject));
-                                    if (!subjects.isEmpty()
-                                            && !hasTopic(subjects, topic)
-                                            && download.associatedWith(subject).stream()
-                                                    .anyMatch(subjects::contains)) {
-                                        subjects.add(subject);
-                                    }
+                                    var subjects = download.subjects(id, subject);
                                     return new Entry(
                                             subjects.toArray(String[]::new),
                                             subjects.stream().mapToInt(String::length).sum(),
                                             hasTopic(subjects, topic) ? LIFETIME : SHORT_LIFETIME);
+                                }));
+    }
+
+    /// Returns the subjects that serializers use in place of `TOPIC-key` or `TOPIC-value`.
+    List<String> associatedWith(String subject, BooleanSupplier keepWaiting) {
+        return List.of(
+                (String[])
+                        get(
+                                new AssociationsKey(subject),
+                                keepWaiting,
+                                download -> {
+                                    var subjects = download.associatedWith(subject);
+                                    return new Entry(
+                                            subjects.toArray(String[]::new),
+                                            subjects.stream().mapToInt(String::length).sum(),
+                                            LIFETIME);
                                 }));
     }
 
@@ -133,15 +143,21 @@ public final class CachingRegistryClient implements AutoCloseable {
         return download.version(subject, "latest")
                 .or(() -> {
                     var associated = download.associatedWith(subject);
-                    if (associated.size() > 1) {
-                        throw new CodecException(
-                                "In place of %s, the topic has several associated subjects. Select one."
-                                        .formatted(subject));
+                    if (!associated.isEmpty()) {
+                        cache.invalidate(new AssociationsKey(subject)); // It may be new.
                     }
-                    return associated.stream()
-                            .findFirst()
+                    return onlyOf(associated, subject)
                             .flatMap(each -> download.version(each, "latest"));
                 });
+    }
+
+    static Optional<String> onlyOf(List<String> associated, String subject) {
+        if (associated.size() > 1) {
+            throw new CodecException(
+                    "In place of %s, the topic has several associated subjects. Select one."
+                            .formatted(subject));
+        }
+        return associated.stream().findFirst();
     }
 
     /// Returns the schema id of a version, or empty if it was deleted.

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// Answers what the validation of records asks of a registry, over its API. It reads each subject
@@ -22,6 +23,9 @@ import org.jspecify.annotations.NullMarked;
 public final class RegistrySnapshot {
     private static final int CHECKS_MAX = 200;
 
+    /// Invalid records can have any number of ids.
+    private static final int UNKNOWN_IDS_MAX = 200;
+
     /// The versions of a subject that are not deleted. They are read from the newest, as needed.
     ///
     /// @param name the target, if the subject is an alias
@@ -30,7 +34,10 @@ public final class RegistrySnapshot {
 
     private final RegistryTransport transport;
     private final Map<String, Versions> subjects = new HashMap<>();
-    private final Map<String, List<String>> associated = new HashMap<>();
+    private final Map<String, List<String>> standingFor = new HashMap<>();
+    private final Map<List<Object>, Boolean> existing = new HashMap<>();
+    private final Cache<List<Object>, Boolean> idsInSubjects =
+            Caffeine.newBuilder().executor(Runnable::run).maximumSize(CHECKS_MAX).build();
     private final Cache<List<Object>, PayloadCheck> checks =
             Caffeine.newBuilder().executor(Runnable::run).maximumSize(CHECKS_MAX).build();
 
@@ -40,33 +47,62 @@ public final class RegistrySnapshot {
 
     /// Whether the subject has a version that is not deleted.
     public boolean hasSubject(String subject) {
-        var versions = subjects.computeIfAbsent(subject, this::versionsOf);
-        return !versions.unread().isEmpty()
-                || !versions.ids().isEmpty()
-                || !associatedWith(subject).isEmpty();
+        return !subjectsFor(subject).isEmpty();
+    }
+
+    /// Returns the subject, or the one whose alias it is, if that has versions, and then those that
+    /// its topic is associated with.
+    public List<String> subjectsFor(String subject) {
+        return standingFor.computeIfAbsent(
+                subject,
+                _ -> {
+                    var own = versionsOf(subject);
+                    var associated = download().associatedWith(subject);
+                    boolean isLive = !own.unread().isEmpty();
+                    if (isLive) {
+                        subjects.putIfAbsent(own.name(), own);
+                    }
+                    // Its deleted versions still decide the context of their ids.
+                    boolean counts =
+                            isLive || (!associated.isEmpty() && download().hasVersions(subject));
+                    return Stream.concat(
+                                    counts ? Stream.of(own.name()) : Stream.empty(),
+                                    associated.stream().sorted())
+                            .distinct()
+                            .toList();
+                });
+    }
+
+    /// Whether a version has the id, even a deleted one.
+    ///
+    /// @param own `TOPIC-key` or `TOPIC-value`
+    public boolean hasId(String subject, int id, String own) {
+        return idsInSubjects.get(
+                List.of(subject, id),
+                _ -> Subjects.hasId(subject, own, scope -> download().subjects(id, scope)));
+    }
+
+    /// Returns false if the registry says that it lacks the schema. It asks only for the first ids.
+    public boolean mayExist(String context, Object id) {
+        var key = List.of(context, id);
+        if (!existing.containsKey(key) && existing.size() < UNKNOWN_IDS_MAX) {
+            try {
+                existing.put(key, !download().subjects(id, Subjects.scope(context)).isEmpty());
+            } catch (SchemaLookupException _) {
+                existing.put(key, true); // Only the wording of a message depends on it.
+            }
+        }
+        return existing.getOrDefault(key, true);
     }
 
     /// Whether a version that is not deleted has the schema. It reads the subject, not the id,
     /// because invalid records can have any number of ids, which the user may not read.
     ///
-    /// @param id an `Integer`, or a `UUID` for a GUID
-    public boolean isIn(String subject, Object id) {
-        return isLiveIn(subject, id)
-                || associatedWith(subject).stream().anyMatch(each -> isLiveIn(each, id));
-    }
-
-    /// The ids of another context name other schemas.
-    private List<String> associatedWith(String subject) {
-        return associated.computeIfAbsent(
-                subject,
-                _ ->
-                        download().associatedWith(subject).stream()
-                                .filter(each ->
-                                        Subjects.context(each).equals(Subjects.context(subject)))
-                                .toList());
-    }
-
-    private boolean isLiveIn(String subject, Object id) {
+    /// @param id an `Integer` of the context with this prefix, or a `UUID` for a GUID
+    public boolean isIn(String subject, String context, Object id) {
+        if (id instanceof Integer && !Subjects.context(subject).equals(context)) {
+            return false;
+        }
         var versions = subjects.computeIfAbsent(subject, this::versionsOf);
         while (!versions.ids().contains(id) && !versions.unread().isEmpty()) {
             versions.ids().addAll(download().idsOf(versions.name(), versions.unread().getLast()));
@@ -81,7 +117,9 @@ public final class RegistrySnapshot {
                 download()
                         .version(subject, "latest")
                         .map(SchemaDownload.Version::subject)
-                        .filter(found -> Subjects.context(found).equals(Subjects.context(subject)));
+                        .filter(found ->
+                                Subjects.context(found).equals(Subjects.context(subject))
+                                        || download().isAlias(subject));
         return new Versions(
                 name.orElse(subject),
                 new ArrayDeque<>(name.map(download()::versionNumbers).orElse(List.of())),
@@ -90,13 +128,14 @@ public final class RegistrySnapshot {
 
     /// Returns a check that rejects everything if there is no such schema.
     ///
-    /// @param context such as `.shop`, or `.`
+    /// @param context a prefix such as `:.shop:`, or an empty one
     public PayloadCheck check(String context, Object id) {
         return checks.get(
                 List.of(context, id),
                 _ -> {
                     try {
-                        return PayloadChecks.compile(download().schema(id, ":" + context + ":"));
+                        return PayloadChecks.compile(
+                                download().schema(id, Subjects.scope(context)));
                     } catch (SchemaLookupException unknown) {
                         throw unknown;
                     } catch (CodecException missing) {

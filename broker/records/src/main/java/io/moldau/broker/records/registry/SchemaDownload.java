@@ -80,6 +80,17 @@ final class SchemaDownload {
         }
     }
 
+    /// Returns true if the subject's settings make it an alias.
+    boolean isAlias(String subject) {
+        var config = transport.get("config/" + segment(subject), deadlineNanos).orElse(null);
+        return field(config, "alias") instanceof String alias && !alias.isEmpty();
+    }
+
+    /// Returns true if the subject has a version, even a deleted one.
+    boolean hasVersions(String subject) {
+        return !list("subjects/%s/versions?deleted=true".formatted(segment(subject))).isEmpty();
+    }
+
     /// Returns the versions of a subject that are not deleted, in ascending order.
     List<Integer> versionNumbers(String subject) {
         return list("subjects/%s/versions".formatted(segment(subject))).stream()

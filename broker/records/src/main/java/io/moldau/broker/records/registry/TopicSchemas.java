@@ -3,17 +3,23 @@ package io.moldau.broker.records.registry;
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
+import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
+import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.registry.SchemaDownload.Version;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.validation.rule.ValidationRule;
+import io.moldau.broker.validation.rule.ValidationRule.Strategy;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// The registry as the keys or the values of one topic use it. Not thread-safe.
 ///
 /// The topic's subjects are `TOPIC-key` or `TOPIC-value`, and `TOPIC-TYPE` for a schema that has
-/// that type, in any context.
+/// that type. An alias or an association links other subjects to it, which keep their own
+/// permissions. [Subjects#contextOfId] decides the context of an id.
 @NullMarked
 public final class TopicSchemas {
     /// How long a result is used without the shared cache and the access check.
@@ -38,9 +45,10 @@ public final class TopicSchemas {
     private final CachingRegistryClient registry;
     private final String topic;
     private final String part;
-    private final String subject;
     private final BooleanSupplier keepWaiting;
     private final @Nullable Predicate<List<String>> mayUseOthers;
+    private final Supplier<Optional<TopicSubjects>> ofCluster;
+    private final Predicate<String> mayDescribe;
 
     /// By id: the schema, or the failure.
     private final Map<Object, Object> recent = new HashMap<>();
@@ -58,27 +66,27 @@ public final class TopicSchemas {
             String part,
             BooleanSupplier keepWaiting,
             @Nullable Predicate<List<String>> mayUseOthers) {
-        this(registry, "", topic, part, keepWaiting, mayUseOthers);
+        this(registry, topic, part, keepWaiting, mayUseOthers, Optional::empty, _ -> false);
     }
 
-    private TopicSchemas(
+    /// @param ofCluster what the cluster knows; empty if only the registry can tell. It is called
+    ///   when data needs a schema
+    /// @param mayDescribe whether the user may use a linked subject; ignored without `mayUseOthers`
+    public TopicSchemas(
             CachingRegistryClient registry,
-            String context,
             String topic,
             String part,
             BooleanSupplier keepWaiting,
-            @Nullable Predicate<List<String>> mayUseOthers) {
+            @Nullable Predicate<List<String>> mayUseOthers,
+            Supplier<Optional<TopicSubjects>> ofCluster,
+            Predicate<String> mayDescribe) {
         this.registry = registry;
         this.topic = topic;
         this.part = part;
-        this.subject = context + topic + "-" + part;
         this.keepWaiting = keepWaiting;
         this.mayUseOthers = mayUseOthers;
-    }
-
-    /// @param context a prefix such as `:.shop:`, or an empty one for the default context
-    public TopicSchemas inContext(String context) {
-        return new TopicSchemas(registry, context, topic, part, keepWaiting, mayUseOthers);
+        this.ofCluster = ofCluster;
+        this.mayDescribe = mayDescribe;
     }
 
     /// See [RegistryTransport#exists].
@@ -90,9 +98,76 @@ public final class TopicSchemas {
         return topic;
     }
 
+    /// Returns empty if only the registry can tell.
+    public Optional<PartSubjects> known() {
+        return ofCluster.get().map(known -> part.equals("key") ? known.key() : known.value());
+    }
+
+    /// Returns empty if the topic validates nothing, or that is unknown.
+    public Optional<ValidationRule> validation() {
+        return ofCluster.get().map(known -> ValidationRule.of(topic, known.validation()));
+    }
+
+    private String context() {
+        return ofCluster.get().map(TopicSubjects::context).orElse("");
+    }
+
     /// Returns `TOPIC-key` or `TOPIC-value`, after the prefix of its context.
+    private String ownSubject() {
+        return context() + topic + "-" + part;
+    }
+
+    /// Returns the subject that encodes new records, as far as the cluster knows it.
     public String subject() {
-        return subject;
+        return known().filter(known -> known.current().size() == 1)
+                .map(known -> known.current().getFirst())
+                .orElseGet(this::ownSubject);
+    }
+
+    private List<String> allSubjects() {
+        return known().map(PartSubjects::all)
+                .orElseGet(() ->
+                        Stream.concat(
+                                        Stream.of(ownSubject()),
+                                        registry.associatedWith(ownSubject(), keepWaiting).stream())
+                                .toList());
+    }
+
+    /// Returns the subject or context under which the topic's readers look up an id.
+    private String scopeOf(Object id) {
+        var own = ownSubject();
+        if (id instanceof UUID) {
+            return own;
+        }
+        var subjects = allSubjects();
+        Predicate<String> hasId =
+                subject ->
+                        Subjects.hasId(
+                                subject,
+                                own,
+                                scope -> registry.subjects(id, scope, topic, keepWaiting));
+        var context = Subjects.contextOfId(subjects, context(), hasId);
+        if (!context.isEmpty()) {
+            return context;
+        }
+        // For the topic's own name, the registry also searches the subjects of that name in other
+        // contexts, which a producer can have selected with its URL.
+        return subjects.stream()
+                        .filter(each -> !each.equals(own) && Subjects.context(each).isEmpty())
+                        .anyMatch(hasId)
+                ? Subjects.scope(context)
+                : own;
+    }
+
+    /// Returns those of a schema's subjects that an alias, an association or the validation's
+    /// strategy links to the topic.
+    private List<String> linked(List<String> subjects, Object id, String scope) {
+        var linked = new ArrayList<>(allSubjects());
+        if (validation().map(rule -> rule.strategyOf(part)).orElse(null) == Strategy.RECORD_NAME) {
+            typeNames(id, scope).forEach(type -> linked.add(context() + type));
+        }
+        linked.retainAll(subjects);
+        return linked;
     }
 
     /// Returns the schema that a record or a user names.
@@ -119,7 +194,7 @@ public final class TopicSchemas {
         var result = results.get(id);
         if (result == null) {
             try {
-                result = mustBeOwn ? own(id) : permitted(id, subject);
+                result = mustBeOwn ? own(id) : permitted(id, scopeOf(id));
             } catch (RegistryUnavailableException unavailable) {
                 throw unavailable;
             } catch (CodecException failure) {
@@ -134,7 +209,8 @@ public final class TopicSchemas {
     }
 
     private Schema own(Object id) {
-        var subjects = registry.subjects(id, subject, topic, keepWaiting);
+        var scope = scopeOf(id);
+        var subjects = registry.subjects(id, scope, topic, keepWaiting);
         if (subjects.isEmpty()) {
             throw unknown(id);
         }
@@ -142,13 +218,18 @@ public final class TopicSchemas {
                 subjects.stream()
                         .map(Subjects::withoutContext)
                         .anyMatch(name -> name.startsWith(topic + "-"));
-        if (!Subjects.topics(subjects, List.of(part)).contains(topic)
-                && !(mayBeOwn && Subjects.topics(subjects, requireTypeNames(id)).contains(topic))) {
+        if (Subjects.topics(subjects, List.of(part)).contains(topic)
+                || (mayBeOwn
+                        && Subjects.topics(subjects, requireTypeNames(id, scope))
+                                .contains(topic))) {
+            return registry.schema(id, scope, keepWaiting);
+        }
+        if (linked(subjects, id, scope).isEmpty()) {
             throw new CodecException(
                     "The %s seems to name schema %s, which is in no subject of topic %s. Select its format to decode it."
                             .formatted(part, id, topic));
         }
-        return registry.schema(id, subject, keepWaiting);
+        return permitted(id, scope);
     }
 
     private Schema permitted(Object id, String lookupSubject) {
@@ -158,7 +239,9 @@ public final class TopicSchemas {
             if (!topics.contains(topic)) {
                 topics.addAll(Subjects.topics(subjects, typeNames(id, lookupSubject)));
             }
-            if (!topics.contains(topic) && !mayUseOthers.test(topics)) {
+            if (!topics.contains(topic)
+                    && !mayUseOthers.test(topics)
+                    && linked(subjects, id, lookupSubject).stream().noneMatch(mayDescribe)) {
                 throw subjects.isEmpty()
                         ? unknown(id)
                         : new CodecException(
@@ -176,9 +259,9 @@ public final class TopicSchemas {
     }
 
     /// Like [#typeNames], but fails if the registry withholds the schema.
-    private List<String> requireTypeNames(Object id) {
+    private List<String> requireTypeNames(Object id, String scope) {
         try {
-            return registry.schema(id, subject, keepWaiting).typeNames();
+            return registry.schema(id, scope, keepWaiting).typeNames();
         } catch (SchemaLookupException unknown) {
             throw unknown;
         } catch (CodecException _) {
@@ -197,30 +280,63 @@ public final class TopicSchemas {
         }
     }
 
-    /// Returns the latest version of a subject that the user has selected.
+    /// Returns the latest version of a subject that the user has selected. Without a prefix, it is
+    /// in the topic's context.
     public Registered latest(String selected) {
-        return registered(
-                registry.latest(selected).orElseThrow(() -> noSubject(selected)).id(), selected);
+        var name =
+                Subjects.context(selected).isEmpty()
+                                && known().stream().noneMatch(each -> each.all().contains(selected))
+                        ? context() + selected
+                        : selected;
+        var version = registry.latest(name).orElseThrow(() -> noSubject(name));
+        return registered(version.id(), version.subject());
+    }
+
+    private Optional<Version> latestVersion() {
+        var own = ownSubject();
+        // The registry would prefer the topic's name in another context to an association.
+        return known().flatMap(known -> CachingRegistryClient.onlyOf(known.current(), own))
+                .filter(name -> !name.equals(own))
+                .flatMap(name -> registry.latest(name).filter(each -> each.subject().equals(name)))
+                .or(() -> registry.latest(own));
+    }
+
+    private Version requireLatestVersion() {
+        return latestVersion()
+                .orElseThrow(() ->
+                        new CodecException(
+                                "The schema registry has no subject %s. Register it, or select another subject or a schema id."
+                                        .formatted(quote(subject()))));
     }
 
     /// Returns the format of the latest version of [#subject], or empty if there is none.
     public Optional<DataFormat> findFormat() {
-        return registry.latest(subject).map(version -> permitted(version.id(), subject).format());
+        return latestVersion()
+                .map(version -> registered(version.id(), version.subject()).schema().format());
     }
 
-    /// Returns the latest version of `TOPIC-key` or `TOPIC-value`, for data that names no type.
+    /// Returns the latest version of [#subject].
+    public Registered latest() {
+        var version = requireLatestVersion();
+        return registered(version.id(), version.subject());
+    }
+
+    /// Like [#latest()], for data that names no type.
     public Registered latestOfOnlyType() {
-        var version = registry.latest(subject).orElseThrow(() -> noSubject(subject));
-        var latest = registered(version.id(), subject);
+        var version = requireLatestVersion();
+        var latest = registered(version.id(), version.subject());
         var types = latest.schema().typeNames();
         for (int id : recentIds(version).toList()) {
-            var others = typeNames(id, subject);
+            var others = typeNames(id, version.subject());
             if (!others.isEmpty()
                     && !types.isEmpty()
                     && others.stream().noneMatch(types::contains)) {
                 throw new CodecException(
                         "The subject %s has several types, such as %s and %s, and the data names none. Select a schema by its id, or the subject for its latest version."
-                                .formatted(quote(subject), types.getFirst(), others.getFirst()));
+                                .formatted(
+                                        quote(version.subject()),
+                                        types.getFirst(),
+                                        others.getFirst()));
             }
         }
         return latest;
@@ -229,24 +345,44 @@ public final class TopicSchemas {
     /// Returns the latest schema that has a type, in the subjects of Confluent's three strategies.
     /// Its id is resolved as the topic's consumers resolve it.
     public Registered latestWith(String type) {
-        var context = Subjects.context(subject);
-        for (var name : List.of(subject, context + topic + "-" + type, context + type)) {
+        var context = context();
+        for (var latest :
+                List.<Supplier<Optional<Version>>>of(
+                        this::latestVersion,
+                        () -> registry.latest(context + topic + "-" + type),
+                        () -> registry.latest(context + type))) {
             var found =
-                    registry.latest(name).stream()
+                    latest.get().stream()
                             .flatMap(this::recentIds)
-                            .filter(id -> typeNames(id, subject).contains(type))
+                            .filter(id -> typeNames(id, scopeOf(id)).contains(type))
                             .findFirst();
             if (found.isPresent()) {
-                return registered(found.get(), subject);
+                return new Registered(found.get(), permitted(found.get(), scopeOf(found.get())));
             }
         }
         throw new CodecException(
                 "The schema registry has no schema with the type %s for topic %s. Register one in the subject %s."
-                        .formatted(quote(type), topic, quote(subject)));
+                        .formatted(quote(type), topic, quote(subject())));
     }
 
-    private Registered registered(int id, String lookupSubject) {
-        return new Registered(id, permitted(id, lookupSubject));
+    /// Rejects an id that the topic's readers would look up in another context.
+    private Registered registered(int id, String subject) {
+        var schema = permitted(id, subject);
+        if (known().isPresent() && !isReadIn(Subjects.context(subject), id)) {
+            throw new CodecException(
+                    "The readers of topic %s would look up the id %s of the subject %s in another context, and misread the %s. Register the schema in %s."
+                            .formatted(topic, id, quote(subject), part, quote(ownSubject())));
+        }
+        return new Registered(id, schema);
+    }
+
+    private boolean isReadIn(String context, int id) {
+        var scope = scopeOf(id);
+        if (!Subjects.context(scope).isEmpty()) {
+            return scope.equals(Subjects.scope(context));
+        }
+        return registry.subjects(id, scope, topic, keepWaiting).stream()
+                .anyMatch(each -> Subjects.context(each).equals(context));
     }
 
     /// Returns the schema ids of a version and of those before it.

@@ -2,9 +2,11 @@ package io.moldau.broker.records.validation;
 
 import static io.moldau.broker.records.value.CodecException.quote;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
 import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.WireFormat;
+import io.moldau.broker.records.registry.Subjects;
 import io.moldau.broker.records.schema.PayloadCheck;
 import io.moldau.broker.records.schema.Violation;
 import io.moldau.broker.validation.rule.InvalidRecord;
@@ -12,6 +14,7 @@ import io.moldau.broker.validation.rule.InvalidRecord.Cause;
 import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.broker.validation.rule.ValidationRule.Strategy;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -35,6 +38,9 @@ final class PartValidator {
     private final @Nullable Named[] remembered = new Named[REMEMBERED_MAX];
     private int nextSlot;
     private @Nullable InvalidRecord withoutId;
+
+    /// Those that stand for `TOPIC-key` or `TOPIC-value`; null until a record names a schema.
+    private @Nullable List<String> topicSubjects;
 
     /// A schema that a record has named. An id is in `low`.
     private static final class Named {
@@ -130,10 +136,28 @@ final class PartValidator {
             }
         }
         var named = new Named(isGuid, high, low);
-        named.entry = catalog.find(rule.context(), named.id());
+        var context =
+                isGuid
+                        ? ""
+                        : Subjects.contextOfId(
+                                topicSubjects(),
+                                rule.qualified(""),
+                                subject -> catalog.hasId(subject, (int) low, ownSubject()));
+        named.entry = catalog.find(context, named.id());
         remembered[nextSlot] = named;
         nextSlot = (nextSlot + 1) % REMEMBERED_MAX;
         return named;
+    }
+
+    private String ownSubject() {
+        return rule.qualified(rule.topic() + "-" + part.label());
+    }
+
+    private List<String> topicSubjects() {
+        if (topicSubjects == null) {
+            topicSubjects = catalog.subjectsFor(ownSubject());
+        }
+        return topicSubjects;
     }
 
     private @Nullable InvalidRecord checkSubject(Named schema, ByteBuffer selector) {
@@ -143,31 +167,47 @@ final class PartValidator {
                         ? ""
                         : Objects.requireNonNullElse(schema.check().typeName(selector), "");
         if (!typeName.equals(schema.typeName)) {
-            var subject = rule.qualified(strategy.subject(rule.topic(), part.label(), typeName));
-            boolean hasSubject = strategy == Strategy.TOPIC_NAME || !typeName.isEmpty();
             schema.typeName = typeName;
             schema.unregistered =
-                    entry != null && hasSubject && entry.isIn(subject)
+                    entry != null && subjectsOf(typeName).stream().anyMatch(entry::isIn)
                             ? null
-                            : unregistered(schema, subject);
+                            : invalid(Cause.UNKNOWN_SCHEMA, unregistered(schema));
         }
         return schema.unregistered;
     }
 
+    private List<String> subjectsOf(String typeName) {
+        if (strategy == Strategy.TOPIC_NAME) {
+            return topicSubjects();
+        }
+        return typeName.isEmpty()
+                ? List.of()
+                : catalog.subjectsFor(
+                        rule.qualified(strategy.subject(rule.topic(), part.label(), typeName)));
+    }
+
     /// Does not name the record type, because the client may not be allowed to read the schema.
-    private InvalidRecord unregistered(Named schema, String subject) {
-        return invalid(
-                Cause.UNKNOWN_SCHEMA,
-                "has the schema %s, which is not a version of the subject %s. Register it there."
-                        .formatted(
-                                schema.id(),
-                                strategy == Strategy.TOPIC_NAME
-                                        ? quote(subject)
-                                        : quote(
-                                                        rule.qualified(
-                                                                strategy.subject(
-                                                                        rule.topic(), "", "TYPE")))
-                                                + ", where TYPE is the name of its record type"));
+    private String unregistered(Named schema) {
+        var start = "has the schema " + schema.id();
+        var inContext =
+                rule.context().equals(".") ? "" : " in the context " + quote(rule.context());
+        if (schema.entry == null || !schema.entry.exists()) {
+            return "%s, which the registry does not have%s. Check which registry and context the producer uses."
+                    .formatted(start, schema.isGuid ? "" : inContext);
+        }
+        if (strategy != Strategy.TOPIC_NAME) {
+            return "%s, which is not registered%s under %sthe name of its record type. Register it there."
+                    .formatted(
+                            start,
+                            inContext,
+                            strategy == Strategy.RECORD_NAME
+                                    ? ""
+                                    : quote(rule.topic() + "-") + " and ");
+        }
+        var subjects = topicSubjects().isEmpty() ? List.of(ownSubject()) : topicSubjects();
+        return "%s, which is not a version of the subject %s. Register it there."
+                .formatted(
+                        start, subjects.stream().map(each -> quote(each)).collect(joining(" or ")));
     }
 
     private InvalidRecord withoutId() {

@@ -1,15 +1,16 @@
 package io.moldau.broker.records.validation;
 
+import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
 import io.moldau.broker.records.schema.PayloadCheck;
 import io.moldau.broker.records.schema.PayloadChecks;
 import io.moldau.broker.validation.rule.RecordCheck;
 import io.moldau.broker.validation.rule.ValidationRule;
-import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemaId;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,17 +22,48 @@ public final class RegistryChecks {
     private @Nullable PayloadChecks payloads;
 
     public RecordCheck newCheck(ValidationRule rule, SchemasImage registry) {
-        return new RecordValidator(rule, (context, id) -> find(registry, context, id));
+        return new RecordValidator(rule, new Catalog(registry));
+    }
+
+    /// Returns the subjects that stand for `TOPIC-key` or `TOPIC-value` of a context.
+    public static PartSubjects subjectsFor(SchemasImage registry, String subject) {
+        var own = registry.subject(registry.resolveAlias(subject));
+        var associated = registry.associatedWith(subject).distinct().sorted().toList();
+        var first = own.versions().isEmpty() ? Stream.<String>empty() : Stream.of(own.name());
+        return new PartSubjects(
+                Stream.concat(first, associated.stream()).distinct().toList(),
+                own.latest() == null ? associated : List.of(own.name()));
+    }
+
+    private final class Catalog implements SchemaCatalog {
+        private final SchemasImage registry;
+
+        Catalog(SchemasImage registry) {
+            this.registry = registry;
+        }
+
+        @Override
+        public List<String> subjectsFor(String subject) {
+            return RegistryChecks.subjectsFor(registry, subject).all();
+        }
+
+        @Override
+        public boolean hasId(String subject, int id, String own) {
+            return registry.subject(subject).versions().stream()
+                    .anyMatch(version -> version.schemaId() == id);
+        }
+
+        @Override
+        public @Nullable Entry find(String context, Object id) {
+            return RegistryChecks.this.find(registry, context, id);
+        }
     }
 
     private SchemaCatalog.@Nullable Entry find(SchemasImage registry, String context, Object id) {
-        var prefix = context.equals(".") ? Contexts.DEFAULT : ":" + context + ":";
         var ids =
                 id instanceof UUID guid
-                        ? registry.idsByGuid().get(guid).stream()
-                                .filter(each -> each.context().equals(prefix))
-                                .toList()
-                        : List.of(new SchemaId(prefix, (Integer) id));
+                        ? List.copyOf(registry.idsByGuid().get(guid))
+                        : List.of(new SchemaId(context, (Integer) id));
         var schema = ids.isEmpty() ? null : registry.schemas().get(ids.getFirst());
         return schema == null ? null : new Found(registry, schema, ids);
     }
@@ -57,12 +89,7 @@ public final class RegistryChecks {
         }
 
         @Override
-        public boolean isIn(String name) {
-            return isLiveIn(registry.resolveAlias(name))
-                    || registry.associatedWith(name).anyMatch(this::isLiveIn);
-        }
-
-        private boolean isLiveIn(String subject) {
+        public boolean isIn(String subject) {
             for (var id : ids) {
                 if (registry.isLiveIn(subject, id)) {
                     return true;

@@ -17,13 +17,16 @@ import static io.moldau.broker.records.TestTopic.ofEarlierVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.TestTopic;
 import io.moldau.broker.records.registry.CachingRegistryClient;
+import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.junit.jupiter.api.AfterAll;
@@ -78,12 +81,12 @@ class ImporterTest {
 
     @Test
     void textIsNotSentPlainIfTheRegistryLacksASubjectThatTheClusterHas() {
-        var encoder =
-                Encoder.ofTopic(
-                        RecordPart.VALUE,
-                        new TestTopic("lost", registry).schemas(),
-                        () -> Optional.of(new TopicSubjects(false, true, "")),
-                        "");
+        var subjects = new PartSubjects(List.of("lost-value"), List.of("lost-value"));
+        var known = Optional.of(new TopicSubjects(subjects, subjects, "", Map.of()));
+        var schemas =
+                new TopicSchemas(
+                        registry, "lost", "value", () -> true, null, () -> known, _ -> true);
+        var encoder = Encoder.ofTopic(RecordPart.VALUE, schemas, new Encoder.Advice("", ""));
 
         assertThatThrownBy(encoder::forText)
                 .hasMessageContaining("Cannot read the subject 'lost-value'");
