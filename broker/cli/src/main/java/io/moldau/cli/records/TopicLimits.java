@@ -6,6 +6,7 @@ import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.Lookups;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Collectors;
@@ -88,12 +89,8 @@ public record TopicLimits(
     static boolean mayWrite(ClientOptions client, String topic) throws Exception {
         try (var admin = client.admin()) {
             var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-            var operations =
-                    admin.describeTopics(List.of(topic), options)
-                            .topicNameValues()
-                            .get(topic)
-                            .get()
-                            .authorizedOperations();
+            var topics = admin.describeTopics(List.of(topic), options).topicNameValues();
+            var operations = Objects.requireNonNull(topics.get(topic)).get().authorizedOperations();
             return operations == null || operations.contains(AclOperation.WRITE);
         }
     }
