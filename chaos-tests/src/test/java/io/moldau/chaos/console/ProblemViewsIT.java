@@ -51,6 +51,8 @@ class ProblemViewsIT {
             await().atMost(TIMEOUT)
                     .untilAsserted(() ->
                             run(ExitStatus.OK, "link create old --from " + source.bootstrap()));
+            // The copy is the only topic that has a replica less after the kill.
+            run(ExitStatus.OK, "link status old --wait");
         }
         nodes.kill(3);
     }
