@@ -89,7 +89,7 @@ public final class BatchValidation {
     /// Runs a turn that [checks only ids][#checksOnlyIds()], and leaves invalid records to a
     /// worker.
     public void runOnShard(RecordCursor records) {
-        var check = node.newCheck(rule);
+        var check = node.checkOnShard(rule);
         while (records.next()) {
             records.read();
             if (check.check(records, 0) != null) {
