@@ -292,6 +292,16 @@ class SchemaValidationTest {
     }
 
     @Test
+    void theCheckOfIdsForgetsASchemaWhenItsVersionIsDeleted() throws IOException {
+        int id = createTopic("forgotten", Map.of(PAYLOAD, "false"));
+        assertThat(errorOf("forgotten", new SimpleRecord(value(id)))).isNull();
+
+        registry.send("DELETE /subjects/forgotten-value");
+
+        assertThat(errorOf("forgotten", new SimpleRecord(value(id)))).contains("is not a version");
+    }
+
+    @Test
     void aReportStoresTheRecordsAndNamesTheClientToThoseWhoMayDescribeTheTopic()
             throws IOException {
         int id = createTopic("reported", Map.of(MODE, "report"));
