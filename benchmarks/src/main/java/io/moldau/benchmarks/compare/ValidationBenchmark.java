@@ -100,6 +100,8 @@ public final class ValidationBenchmark implements Callable<Integer> {
         options.workloads = List.of(Workload.PRODUCE);
         options.brokerSettings.put("schema.registry.listen", registry);
         options.brokerSettings.put("log.segment.delete.delay.ms", "0");
+        // The producer's refresh of its metadata would create the deleted topics again.
+        options.brokerSettings.put("auto.create.topics.enable", "false");
         options.brokerSettings.putAll(brokerSettings);
         options.requireFiles();
         var home = Files.createTempDirectory(Files.createDirectories(directory), "validation-");
