@@ -116,6 +116,9 @@ class RemovedNodeTest {
         var settings = new HashMap<>(nodes.joinSettings(node, 1));
         if (node == 1) {
             settings.remove("cluster.join");
+        } else {
+            // As voters, the stopped nodes could take the majority with them.
+            settings.put("process.roles", "broker");
         }
         settings.put("node.id", Integer.toString(node));
         settings.put("cluster.upgrade.finalize.after.ms", "-1");
