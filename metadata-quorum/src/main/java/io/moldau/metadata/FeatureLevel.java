@@ -128,6 +128,12 @@ public enum FeatureLevel {
     /// compatibility level, the mode and `normalize`, and the import over a soft deleted version.
     SCHEMA_CONTEXTS(20),
 
+    /// Protobuf editions in the schema registry.
+    PROTOBUF_EDITIONS(20),
+
+    /// The registration of a text that is equivalent to a registered one returns that one's ID.
+    EQUIVALENT_SCHEMAS(20),
+
     /// A link records which nodes may still write ACLs or offsets to its source.
     PENDING_SOURCE_WRITES(20),
 

@@ -24,7 +24,7 @@ public final class Contexts {
         return subject.substring(of(subject).length());
     }
 
-    /// Returns true if the name stands for the settings of a context.
+    /// Returns true if the name is only a prefix, which names the settings of a context.
     public static boolean isContext(String subject) {
         return of(subject).length() == subject.length();
     }

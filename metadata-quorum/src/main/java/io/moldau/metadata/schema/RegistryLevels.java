@@ -19,6 +19,7 @@ public final class RegistryLevels {
                 || isNew(subject.getSubject(), subject.getSettings())
                 || isNew(subject.getAdd().getSchema())
                 || subject.getAdd().getReplacesDeleted()
+                || subject.getDelete().hasAssociation()
                 || restore.getContextsCount() > 0
                 || restore.getSchemasList().stream().anyMatch(RegistryLevels::isNew)
                 || restore.getSubjectsList().stream()

@@ -21,8 +21,8 @@ public record StoredSchema(
         UUID guid,
         UUID digest,
         UUID normalizedDigest) {
-    /// @param name as the schema's text spells it
-    /// @param subject as the client has spelled it, which may be without the target's context
+    /// @param name as it appears in the schema's text
+    /// @param subject as the client has written it, which may be without the target's context
     public record Reference(String name, String subject, SubjectVersion target) {
         public Reference(String name, SubjectVersion target) {
             this(name, target.subject(), target);

@@ -1,6 +1,7 @@
 package io.moldau.metadata.schema;
 
 import io.moldau.proto.registry.Association;
+import io.moldau.proto.registry.Settings;
 import java.util.Comparator;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -34,6 +35,15 @@ public record TopicAssociation(String holder, Association proto) {
     public boolean isSameAs(TopicAssociation other) {
         return holder.equals(other.holder)
                 && proto.getResourceId().equals(other.proto.getResourceId());
+    }
+
+    /// Returns the settings of the holder without this association.
+    public Settings removedFrom(SubjectImage holderImage) {
+        var settings = holderImage.settings().toBuilder().clearAssociations();
+        holderImage.associations().stream()
+                .filter(each -> !isSameAs(each))
+                .forEach(each -> settings.addAssociations(each.proto));
+        return settings.build();
     }
 
     /// Returns another association of the subject, if that or this one is strong.

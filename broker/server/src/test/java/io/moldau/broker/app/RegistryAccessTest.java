@@ -185,6 +185,21 @@ class RegistryAccessTest {
     }
 
     @Test
+    void aUserWhoMayOnlyDescribeASubjectCannotPreventItsDeletion() {
+        var root = anonymous.as("root");
+        root.add("visible-value", "'int'", "");
+        user("onlooker", "visible", AclOperation.DESCRIBE);
+        var onlooker = user("onlooker", "lookout", AclOperation.ALL);
+
+        assertThat(
+                        onlooker.send(
+                                "POST /associations",
+                                association("lookout", "'subject':'visible-value'")))
+                .startsWith("40301");
+        assertThat(root.send("DELETE /subjects/visible-value")).isEqualTo("[1]");
+    }
+
+    @Test
     void neitherAContextNorAnAliasOpensASubject() {
         var root = anonymous.as("root");
         int id = root.add(":.vault:closed-value", record("closed"), "");

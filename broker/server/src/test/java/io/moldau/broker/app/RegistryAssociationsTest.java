@@ -135,6 +135,37 @@ class RegistryAssociationsTest {
     }
 
     @Test
+    void aCascadeThatCannotDeleteASubjectChangesNothing() {
+        client.add("base-key", "'int'", "");
+        client.add("base", "{'type':'fixed','name':'Base','size':1}", "");
+        client.add(
+                "derived",
+                "['Base']",
+                ",'references':[{'name':'Base','subject':'base','version':1}]");
+        assertThat(
+                        List.of(
+                                post("based", "'subject':'base','lifecycle':'STRONG'"),
+                                post(
+                                        "based",
+                                        "'subject':'base-key','lifecycle':'STRONG','associationType':'key'")))
+                .allMatch(each -> each.contains("STRONG"));
+        var cascade = "DELETE /associations/resources/id-based?cascadeLifecycle=true";
+
+        assertThat(List.of(client.send(cascade + "&dryRun=true"), client.send(cascade)))
+                .allMatch(each -> each.startsWith("42206"));
+
+        assertThat(client.send("GET /associations/resources/id-based"))
+                .contains("'base'", "'base-key'");
+        client.send("DELETE /subjects/derived");
+        assertThat(client.send(cascade)).startsWith("42206");
+        assertThat(client.send("GET /subjects")).contains("'base'", "'base-key'");
+        client.send("DELETE /subjects/derived?permanent=true");
+        client.send(cascade);
+        assertThat(client.send("GET /associations/resources/id-based")).isEqualTo("[]");
+        assertThat(client.send("GET /subjects?deleted=true")).doesNotContain("base");
+    }
+
+    @Test
     void theToolsAndTheValidationUseTheAssociatedSubjectOfAnyContext() throws IOException {
         client.add(":.depot:shop.Order", record("count"), "");
         post("stock", "'subject':':.depot:shop.Order'");

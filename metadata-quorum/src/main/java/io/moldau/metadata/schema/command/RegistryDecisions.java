@@ -13,6 +13,7 @@ import io.moldau.metadata.schema.StoredSchema;
 import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.metadata.schema.SubjectImage.Version;
 import io.moldau.metadata.schema.SubjectVersion;
+import io.moldau.metadata.schema.TopicAssociation;
 import io.moldau.proto.registry.AddVersion;
 import io.moldau.proto.registry.DeleteVersions;
 import io.moldau.proto.registry.RegistryChange;
@@ -100,7 +101,10 @@ public final class RegistryDecisions {
                     change.getAdd().getReplacesDeleted()
                             ? replace(change.getAdd(), subject, image)
                             : add(change.getAdd(), subject, image);
-            case DELETE -> delete(change.getDelete(), subject, image);
+            case DELETE ->
+                    change.getDelete().hasAssociation()
+                            ? cascade(change.getDelete(), subject.name(), image)
+                            : delete(change.getDelete(), subject, image);
             case SETTINGS -> alter(subject.with(change.getSettings()), image);
             case KIND_NOT_SET -> invalid(image);
         };
@@ -211,6 +215,22 @@ public final class RegistryDecisions {
 
     private static ClusterImage avoiding(List<Integer> ranges, ClusterImage image) {
         return ranges.isEmpty() ? image : SchemaIdDecisions.separate(image, ranges);
+    }
+
+    /// Removes an association and versions of its subject, or neither.
+    private static Decision cascade(DeleteVersions delete, String subject, ClusterImage image) {
+        var registry = image.schemas();
+        var association =
+                new TopicAssociation(delete.getAssociationHolder(), delete.getAssociation());
+        if (!registry.associations().get(subject).contains(association)) {
+            return stale(image);
+        }
+        var holder = registry.subject(association.holder());
+        var without = registry.withChanged(holder.with(association.removedFrom(holder)));
+        var decision = delete(delete, without.subject(subject), with(without, image));
+        return decision.outcome() instanceof Outcome.Accepted
+                ? decision
+                : new Decision(image, decision.outcome());
     }
 
     private static Decision delete(

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.moldau.broker.registry.subject.RegistryError;
-import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SubjectNames;
 import io.moldau.proto.registry.Compatibility;
 import io.moldau.proto.registry.CompatibilityPolicy;
@@ -55,7 +54,7 @@ final class ConfigJson {
     static UnaryOperator<Settings.Builder> parse(JsonNode json) {
         var fields = new JsonFields(json);
         if (!fields.text("aliasForDeks").isEmpty()) {
-            throw RegistryException.unsupported("aliasForDeks, because it has no service for keys");
+            throw RegistryError.unsupported("aliasForDeks, because it has no service for keys");
         }
         var named = new ArrayList<FieldDescriptor>();
         var values = Settings.newBuilder();

@@ -2,7 +2,7 @@ package io.moldau.broker.registry.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.moldau.broker.registry.subject.RegistryException;
+import io.moldau.broker.registry.subject.RegistryError;
 import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +25,7 @@ record Query(Map<String, List<String>> parameters) {
         }
         var query = new Query(parameters);
         if (query.has("findTags")) {
-            throw RegistryException.unsupported("the parameter findTags");
+            throw RegistryError.unsupported("the parameter findTags");
         }
         return query;
     }

@@ -38,7 +38,7 @@ public final class RegistryApi implements LocalRegistry {
     /// @param memory for parsed schemas
     public RegistryApi(MetadataStore store, MemoryAccount memory, Clock clock) {
         this.store = new SchemaStore(store, memory, clock);
-        this.routes = new RouteTable(store.image().clusterId());
+        this.routes = RegistryRoutes.of(store.image().clusterId());
         this.metadata = store;
         this.clock = clock;
     }

@@ -5,10 +5,10 @@ import static io.moldau.broker.records.value.CodecException.quote;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.moldau.broker.http.ExchangeMemory;
 import io.moldau.broker.registry.subject.Access;
-import io.moldau.broker.registry.subject.Registrar;
 import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.registry.subject.SchemaReader;
+import io.moldau.broker.registry.subject.SchemaRequest;
 import io.moldau.broker.registry.subject.SchemaStore;
 import io.moldau.broker.registry.subject.SubjectChanges;
 import io.moldau.broker.registry.subject.SubjectNames;
@@ -31,6 +31,9 @@ record Request(
         RequestBody body,
         ExchangeMemory memory,
         ClientTraits client) {
+    /// The parameter of the prefix `/contexts/{context}`, which any path may have.
+    static final String CONTEXT = "context";
+
     private static final int GENERATED_BYTES_MAX = 32 << 20;
 
     boolean acceptsNewFields() {
@@ -57,7 +60,7 @@ record Request(
 
     /// Adds the context of the path `/contexts/{context}/…` to a name that has none.
     private String inContext(String name) {
-        var context = path.get(RouteTable.CONTEXT);
+        var context = path.get(CONTEXT);
         return context == null
                         || name.startsWith(":.")
                         || name.startsWith(SubjectNames.ALL_CONTEXTS)
@@ -72,7 +75,7 @@ record Request(
     int version() {
         var text = path.getOrDefault("version", "").strip();
         if (text.equalsIgnoreCase("latest") || text.equals("-1")) {
-            return SchemaReader.LATEST;
+            return SchemaRequest.LATEST;
         }
         if (!text.matches("[0-9]{1,10}")
                 || Long.parseLong(text) < 1
@@ -117,7 +120,7 @@ record Request(
 
     /// @param fallback applies if neither the query nor the path names a prefix or a context
     String subjectPrefix(String fallback) {
-        return query.all("subjectPrefix").isEmpty() && !path.containsKey(RouteTable.CONTEXT)
+        return query.all("subjectPrefix").isEmpty() && !path.containsKey(CONTEXT)
                 ? fallback
                 : inContext(query.getOrDefault("subjectPrefix", ""));
     }
@@ -160,14 +163,5 @@ record Request(
                             .formatted(GENERATED_BYTES_MAX / 2));
         }
         return text;
-    }
-
-    /// @param isRegistration whether the ID and the version count, and the text may be missing
-    Registrar registrar(boolean isRegistration) {
-        return new Registrar(
-                store,
-                access,
-                subject(),
-                SchemaBody.parse(this, json(SchemaBody.FIELDS), isRegistration));
     }
 }

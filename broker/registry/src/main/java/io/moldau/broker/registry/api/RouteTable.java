@@ -1,24 +1,20 @@
 package io.moldau.broker.registry.api;
 
 import io.moldau.broker.admin.route.PathTemplate;
+import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.broker.registry.subject.RegistryException;
-import io.moldau.env.BuildInfo;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
-/// The routes of Confluent's API: those that are served, and those that are rejected by name.
+/// Finds the route of a request.
 @NullMarked
 final class RouteTable {
-    /// The parameter of the prefix `/contexts/{context}`, which any path may have.
-    static final String CONTEXT = "context";
-
     /// @param handler returns JSON values, or a string that is the body itself
     record Route(
             String method,
@@ -39,57 +35,14 @@ final class RouteTable {
 
     private final List<Route> routes = new ArrayList<>();
 
-    RouteTable(String clusterId) {
-        SchemaRoutes.addTo(this);
-        SubjectRoutes.addTo(this);
-        SettingRoutes.addTo(this);
-        ContextRoutes.addTo(this);
-        AssociationRoutes.addTo(this);
-        ImportRoutes.addTo(this);
-        add("GET /", _ -> Map.of());
-        add("POST /", _ -> Map.of());
-        var clusters =
-                new TreeMap<>(
-                        Map.of(
-                                "kafka-cluster",
-                                clusterId,
-                                "schema-registry-cluster",
-                                "schema-registry"));
-        add(
-                "GET /v1/metadata/id",
-                _ ->
-                        Map.of(
-                                "scope",
-                                new TreeMap<>(Map.of("path", List.of(), "clusters", clusters))));
-        add(
-                "GET /v1/metadata/version",
-                _ ->
-                        new TreeMap<>(
-                                Map.of(
-                                        "version",
-                                        BuildInfo.version(),
-                                        "commitId",
-                                        BuildInfo.commit())));
-        add("GET /v1/metadata/deployment", _ -> Map.of("attributes", List.of()));
-        reject(
-                "batches of associations",
-                "POST /associations:batchGet",
-                "POST /associations:batchMutate");
-        reject(
-                "editing the tags in a schema's text",
-                "POST /subjects/{subject}/versions/{version}/tags");
-        reject("exporters", "* /exporters");
-        reject("field encryption", "* /dek-registry");
-    }
-
     /// @param line the method and the path
     void add(String line, Function<Request, Object> handler) {
         var parts = line.split(" ", 2);
         routes.add(new Route(parts[0], parts[1], handler, true));
     }
 
-    /// The method `*` stands for all requests under a path.
-    private void reject(String feature, String... lines) {
+    /// The method `*` matches all requests under a path.
+    void reject(String feature, String... lines) {
         for (var line : lines) {
             var parts = line.split(" ", 2);
             routes.add(
@@ -97,7 +50,7 @@ final class RouteTable {
                             parts[0],
                             parts[1],
                             _ -> {
-                                throw RegistryException.unsupported(feature);
+                                throw RegistryError.unsupported(feature);
                             },
                             false));
         }
@@ -118,7 +71,7 @@ final class RouteTable {
             return findWithoutPrefix(method, path);
         }
         var match = findWithoutPrefix(method, path.subList(2, path.size()));
-        var parameters = new HashMap<>(Map.of(CONTEXT, path.get(1)));
+        var parameters = new HashMap<>(Map.of(Request.CONTEXT, path.get(1)));
         parameters.putAll(match.parameters());
         return new Match(match.route(), parameters);
     }

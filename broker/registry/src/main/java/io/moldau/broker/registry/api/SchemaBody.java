@@ -3,9 +3,9 @@ package io.moldau.broker.registry.api;
 import static io.moldau.broker.records.value.CodecException.quote;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.moldau.broker.registry.subject.Registrar;
 import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.broker.registry.subject.RegistryException;
-import io.moldau.broker.registry.subject.SchemaReader;
 import io.moldau.broker.registry.subject.SchemaRequest;
 import io.moldau.broker.registry.subject.SubjectNames;
 import io.moldau.metadata.schema.StoredSchema.Reference;
@@ -46,7 +46,7 @@ final class SchemaBody {
         if (!json.path("schemaTagsToAdd").isEmpty()
                 || !json.path("schemaTagsToRemove").isEmpty()
                 || json.path("propagateSchemaTags").asBoolean()) {
-            throw RegistryException.unsupported("editing the tags in a schema's text");
+            throw RegistryError.unsupported("editing the tags in a schema's text");
         }
         var contract = ContractJson.parse(json);
         // The latest version has the text for new metadata or rules.
@@ -62,7 +62,7 @@ final class SchemaBody {
         }
         // Some clients send 0 for a missing value, but an old registry has the ID 0.
         var version = isRegistration ? number(json, "version") : null;
-        if (version != null && version < 1 && version != SchemaReader.LATEST) {
+        if (version != null && version < 1 && version != SchemaRequest.LATEST) {
             version = null;
         }
         var id = isRegistration ? number(json, "id") : null;
@@ -125,5 +125,14 @@ final class SchemaBody {
 
     private static RegistryException invalid(String reason) {
         return RegistryError.INVALID_SCHEMA.with("Invalid schema. " + reason);
+    }
+
+    /// @param isRegistration whether the ID and the version count, and the text may be missing
+    static Registrar registrar(Request request, boolean isRegistration) {
+        return new Registrar(
+                request.store(),
+                request.access(),
+                request.subject(),
+                parse(request, request.json(FIELDS), isRegistration));
     }
 }

@@ -22,7 +22,9 @@ final class SubjectRoutes {
                 "POST /subjects/{subject}",
                 request ->
                         new SchemaJson(request)
-                                .of(request.registrar(false).lookUp(request.flag("deleted"))));
+                                .of(
+                                        SchemaBody.registrar(request, false)
+                                                .lookUp(request.flag("deleted"))));
         routes.add(
                 "DELETE /subjects/{subject}",
                 request ->
@@ -114,7 +116,7 @@ final class SubjectRoutes {
     }
 
     private static Object register(Request request) {
-        var registrar = request.registrar(true);
+        var registrar = SchemaBody.registrar(request, true);
         var registered = registrar.register(request.flag("force"));
         var json = new LinkedHashMap<String, Object>();
         json.put("id", registered.schema().id());
@@ -133,7 +135,7 @@ final class SubjectRoutes {
     private static Object check(Request request, @Nullable Integer version) {
         List<String> problems;
         try {
-            problems = request.registrar(false).check(version);
+            problems = SchemaBody.registrar(request, false).check(version);
         } catch (RegistryException rejection) {
             if (!request.flag("verbose")
                     || !RegistryError.INVALID_SCHEMA.matches(rejection)

@@ -15,6 +15,7 @@ import io.moldau.broker.registry.subject.Contracts;
 import io.moldau.broker.registry.subject.References;
 import io.moldau.broker.registry.subject.SchemaReader;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
+import io.moldau.broker.registry.subject.SchemaRequest;
 import io.moldau.broker.registry.subject.SchemaStore;
 import io.moldau.broker.registry.subject.SubjectNames;
 import io.moldau.metadata.schema.SchemasImage;
@@ -39,7 +40,7 @@ record SubjectViews(SchemaStore store, Access access) {
     }
 
     private static SubjectSummary summary(SchemasImage registry, String subject) {
-        var latest = SchemaReader.find(registry, subject, SchemaReader.LATEST, true);
+        var latest = SchemaReader.find(registry, subject, SchemaRequest.LATEST, true);
         var settings = registry.effectiveSettings(subject);
         return new SubjectSummary(
                 subject,
@@ -64,7 +65,7 @@ record SubjectViews(SchemaStore store, Access access) {
                 SchemaReader.find(
                         registry,
                         subject,
-                        Objects.requireNonNullElse(request.version(), SchemaReader.LATEST),
+                        Objects.requireNonNullElse(request.version(), SchemaRequest.LATEST),
                         true);
         return store.checking(deadline -> {
             var parsed = References.tryParse(shown.schema(), registry, deadline);

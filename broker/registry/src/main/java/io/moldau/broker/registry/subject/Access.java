@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -107,9 +108,13 @@ public record Access(@Nullable ApiCall call) {
 
     /// Returns the subject that a request means, for which and for whose alias it needs the
     /// permission.
-    String resolve(AclOperation operation, String subject, SchemaStore store, String request) {
+    String resolve(
+            AclOperation operation,
+            String subject,
+            Supplier<SchemasImage> registry,
+            String request) {
         require(operation, subject, request);
-        var target = store.current().resolveAlias(subject);
+        var target = registry.get().resolveAlias(subject);
         if (!target.equals(subject)) {
             require(operation, target, request);
         }

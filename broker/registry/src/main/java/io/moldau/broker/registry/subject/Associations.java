@@ -3,6 +3,7 @@ package io.moldau.broker.registry.subject;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.TopicAssociation;
 import io.moldau.proto.registry.Association;
+import io.moldau.proto.registry.DeleteVersions;
 import io.moldau.proto.registry.Mode;
 import io.moldau.proto.registry.Settings;
 import io.moldau.proto.registry.SubjectChange;
@@ -10,6 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.NullMarked;
@@ -98,7 +102,14 @@ public record Associations(SchemaStore store, Access access) {
         var association = plan(request, isPost, registry);
         requireVersion(association, registry);
         if (!registry.subject(request.holder()).associations().contains(association)) {
-            submit(association, true, registry);
+            var settings =
+                    association.removedFrom(registry.subject(request.holder())).toBuilder()
+                            .addAssociations(association.proto());
+            submit(
+                    association,
+                    "associated",
+                    SubjectChange.newBuilder().setSubject(request.holder()).setSettings(settings),
+                    registry);
         }
         return association;
     }
@@ -110,12 +121,14 @@ public record Associations(SchemaStore store, Access access) {
                 (before == null || isPost ? request.created(isPost) : request.changed(before))
                         .toBuilder();
         after.setSubject(
-                access.resolve(AclOperation.DESCRIBE, after.getSubject(), store, Access.DESCRIBE));
+                access.resolve(
+                        AclOperation.DESCRIBE,
+                        after.getSubject(),
+                        store::current,
+                        Access.DESCRIBE));
         SubjectChanges.requireWritable(registry, after.getSubject());
-        if (after.getStrong()) {
-            // No other topic can use the subject then.
-            access.require(AclOperation.ALTER_CONFIGS, after.getSubject(), ALTER);
-        }
+        // An association of any lifecycle prevents the deletion of the subject.
+        access.require(AclOperation.ALTER_CONFIGS, after.getSubject(), ALTER);
         if (before != null && isEqual(before, after)) {
             return new TopicAssociation(request.holder(), before);
         }
@@ -235,45 +248,81 @@ public record Associations(SchemaStore store, Access access) {
                 access.require(AclOperation.DELETE, each.subject(), ALTER);
             }
         }
+        store.simulate(
+                associations.stream()
+                        .<Function<SchemasImage, SubjectChange.Builder>>map(
+                                each -> registry -> removal(each, cascades, registry))
+                        .toList());
         for (var each : isDryRun ? List.<TopicAssociation>of() : associations) {
             var _ =
                     store.changing(
                             each.holder(),
                             registry -> {
-                                submit(each, false, registry);
+                                submit(
+                                        each,
+                                        "dissociated",
+                                        removal(each, cascades, registry),
+                                        registry);
                                 return each;
                             });
-            if (cascades && each.proto().getStrong() && !imports(each)) {
-                new SubjectChanges(store, access, each.subject()).purge();
-            }
         }
     }
 
-    private void submit(TopicAssociation association, boolean keeps, SchemasImage registry) {
-        var _ =
-                store.submit(
-                        registry,
-                        change(association, keeps, registry),
-                        access,
-                        ALTER,
-                        Map.of(
-                                keeps ? "associated" : "dissociated",
-                                association.subject(),
-                                "resourceId",
-                                association.proto().getResourceId()));
-    }
-
-    /// @param keeps false to remove the association
-    private static SubjectChange.Builder change(
-            TopicAssociation association, boolean keeps, SchemasImage registry) {
+    /// A cascade is one change, so the association stays if the subject cannot be deleted.
+    private SubjectChange.Builder removal(
+            TopicAssociation association, boolean cascades, SchemasImage registry) {
         var holder = registry.subject(association.holder());
-        var settings = holder.settings().toBuilder().clearAssociations();
-        holder.associations().stream()
-                .filter(each -> !each.isSameAs(association))
-                .forEach(each -> settings.addAssociations(each.proto()));
-        if (keeps) {
-            settings.addAssociations(association.proto());
+        var current =
+                holder.associations().stream()
+                        .filter(each ->
+                                each.isSameAs(association)
+                                        && each.subject().equals(association.subject()))
+                        .findFirst();
+        if (!cascades
+                || !association.proto().getStrong()
+                || imports(association)
+                || current.filter(each -> each.proto().getStrong()).isEmpty()) {
+            return SubjectChange.newBuilder()
+                    .setSubject(holder.name())
+                    .setSettings(association.removedFrom(holder));
         }
-        return SubjectChange.newBuilder().setSubject(holder.name()).setSettings(settings);
+        var subject = registry.subject(association.subject());
+        SubjectChanges.requireWritable(registry, subject.name());
+        var delete =
+                DeleteVersions.newBuilder()
+                        .setPermanent(true)
+                        .setClearsSettings(true)
+                        .setAssociation(current.orElseThrow().proto())
+                        .setAssociationHolder(holder.name());
+        subject.versions().forEach(each -> delete.addNumbers(each.number()));
+        return SubjectChange.newBuilder().setSubject(subject.name()).setDelete(delete);
+    }
+
+    /// @param event the key of the subject in the audit log
+    private void submit(
+            TopicAssociation association,
+            String event,
+            SubjectChange.Builder change,
+            SchemasImage registry) {
+        var details =
+                Map.of(
+                        event,
+                        association.subject(),
+                        "resourceId",
+                        association.proto().getResourceId());
+        if (change.hasDelete()) {
+            var outcome =
+                    new SubjectChanges(store, access, change.getSubject())
+                            .submit(registry, change.getDelete());
+            var logged = new TreeMap<>(details);
+            logged.put("subject", association.holder());
+            access.onChange(
+                    ALTER,
+                    association.holder(),
+                    logged,
+                    CompletableFuture.completedFuture(outcome));
+        } else {
+            var _ = store.submit(registry, change, access, ALTER, details);
+        }
     }
 }

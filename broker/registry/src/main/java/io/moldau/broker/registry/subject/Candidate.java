@@ -216,13 +216,17 @@ record Candidate(
     }
 
     private static Reference resolve(
-            Reference spelled, String context, SchemasImage registry, Access access) {
+            Reference requested, String context, SchemasImage registry, Access access) {
         var reference =
                 Reference.in(
-                        context, spelled.name(), spelled.subject(), spelled.target().version());
+                        context,
+                        requested.name(),
+                        requested.subject(),
+                        requested.target().version());
         var latest = registry.subject(reference.target().subject()).latest();
-        if (reference.target().version() == SchemaReader.LATEST && latest != null) {
-            reference = Reference.in(context, spelled.name(), spelled.subject(), latest.number());
+        if (reference.target().version() == SchemaRequest.LATEST && latest != null) {
+            reference =
+                    Reference.in(context, requested.name(), requested.subject(), latest.number());
         }
         access.requireRead(reference.target(), registry);
         if (registry.version(reference.target()) == null) {

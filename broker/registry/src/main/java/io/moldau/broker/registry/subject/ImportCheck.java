@@ -1,5 +1,6 @@
 package io.moldau.broker.registry.subject;
 
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema.Reference;
@@ -45,7 +46,7 @@ public record ImportCheck(SchemaStore store, Access access) {
                                         each.target().version()))
                         .toList();
         var contract =
-                store.hasContexts()
+                store.supports(FeatureLevel.SCHEMA_CONTEXTS)
                         ? request.contract()
                         : Contracts.withoutEmptyParts(request.contract());
         var schema =
@@ -59,7 +60,9 @@ public record ImportCheck(SchemaStore store, Access access) {
                                     text ->
                                             SchemaFormats.parse(
                                                     request.type(), text, referenced, deadline));
-                    store.requireLevel(candidate);
+                    if (candidate.hasEdition()) {
+                        store.requireEditions();
+                    }
                     return candidate.toStored(request, contract, registry);
                 });
         store.requireLevel(

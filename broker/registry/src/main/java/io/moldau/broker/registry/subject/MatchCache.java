@@ -28,18 +28,14 @@ final class MatchCache {
         REGISTRATION
     }
 
-    /// @param request with a digest in place of its text
-    /// @param references those of the request, with the version that -1 stands for
-    private record Key(
-            Kind kind,
-            String subject,
-            long revision,
-            long contextRevision,
-            long rootRevision,
-            boolean hasContexts,
-            SchemaRequest request,
-            List<Reference> references) {
-        int heapBytes() {
+    /// @param references those of the request, with the latest version in place of -1
+    record Lookup(Kind kind, String subject, SchemaRequest request, List<Reference> references) {
+        private Lookup withDigestAsText() {
+            var digest = Digests.of(request.text(), List.of()).toString();
+            return new Lookup(kind, subject, request.withText(digest), references);
+        }
+
+        private int heapBytes() {
             long bytes =
                     ENTRY_BYTES
                             + 2L * subject.length()
@@ -53,40 +49,37 @@ final class MatchCache {
         }
     }
 
+    private record Key(
+            Lookup lookup,
+            long revision,
+            long contextRevision,
+            long rootRevision,
+            int featureLevel) {}
+
     private final Cache<Key, Version> matches;
 
     MatchCache(long bytesMax) {
         this.matches =
                 Caffeine.newBuilder()
                         .maximumWeight(bytesMax)
-                        .<Key, Version>weigher((key, _) -> key.heapBytes())
+                        .<Key, Version>weigher((key, _) -> key.lookup().heapBytes())
                         .executor(Runnable::run)
                         .build();
     }
 
-    /// Also checks the permissions on the references.
-    ///
     /// @param search is called unless the request is known; only a match is remembered
     Optional<Version> get(
-            Kind kind,
-            Registrar registrar,
+            Lookup lookup,
             SchemasImage registry,
+            int featureLevel,
             Supplier<Optional<Version>> search) {
-        var request = registrar.request();
-        if (request.text().isBlank() || !SubjectNames.isUnicode(request.text())) {
-            return search.get();
-        }
-        var subject = registrar.subject();
         var key =
                 new Key(
-                        kind,
-                        subject,
-                        registry.subject(subject).revision(),
-                        registry.subject(Contexts.of(subject)).revision(),
+                        lookup.withDigestAsText(),
+                        registry.subject(lookup.subject()).revision(),
+                        registry.subject(Contexts.of(lookup.subject())).revision(),
                         registry.subject(Contexts.ROOT).revision(),
-                        registrar.store().hasContexts(),
-                        request.withText(Digests.of(request.text(), List.of()).toString()),
-                        Candidate.references(request, subject, registry, registrar.access()));
+                        featureLevel);
         var known = matches.getIfPresent(key);
         var found = known != null ? Optional.of(known) : search.get();
         if (known == null) {

@@ -5,6 +5,7 @@ import static io.moldau.broker.registry.subject.Access.REGISTER;
 import io.moldau.broker.registry.format.Deadline;
 import io.moldau.broker.registry.format.InvalidSchemaException;
 import io.moldau.broker.registry.subject.SchemaReader.Found;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Looks up, checks and registers the schema of one request.
 ///
-/// @param subject an alias stands for its target
+/// @param subject if it is an alias, its target is used
 @NullMarked
 public record Registrar(SchemaStore store, Access access, String subject, SchemaRequest request) {
     /// @param registry has the references of the schema
@@ -101,7 +102,14 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
             MatchCache.Kind kind,
             SchemasImage registry,
             Function<Deadline, Optional<Version>> search) {
-        return store.matches().get(kind, this, registry, () -> store.parsing(search));
+        if (request.text().isBlank() || !SubjectNames.isUnicode(request.text())) {
+            return store.parsing(search);
+        }
+        // This also checks the permissions on the references.
+        var references = Candidate.references(request, subject, registry, access);
+        var lookup = new MatchCache.Lookup(kind, subject, request, references);
+        return store.matches()
+                .get(lookup, registry, store.featureLevel(), () -> store.parsing(search));
     }
 
     private Optional<Found> lookUpInOtherContexts(boolean withDeleted, SchemasImage registry) {
@@ -165,7 +173,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
 
     private List<String> check(@Nullable Integer number, SchemasImage registry) {
         var live = registry.subject(subject).versions(false);
-        if (number != null && number != SchemaReader.LATEST && live.isEmpty()) {
+        if (number != null && number != SchemaRequest.LATEST && live.isEmpty()) {
             throw RegistryError.VERSION_NOT_FOUND.with("Version %s not found.".formatted(number));
         }
         var versions =
@@ -246,7 +254,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                 access.resolve(
                         operation,
                         subject,
-                        store,
+                        store::current,
                         operation == AclOperation.WRITE ? REGISTER : Access.DESCRIBE));
     }
 
@@ -263,9 +271,16 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
             Candidate candidate, List<Version> versions, SchemasImage registry, Deadline deadline) {
         var finder =
                 new VersionFinder(
-                        candidate, registry, normalizes(registry), store.hasContexts(), deadline);
+                        candidate,
+                        registry,
+                        normalizes(registry),
+                        store.supports(FeatureLevel.EQUIVALENT_SCHEMAS),
+                        deadline);
         var number = request.number();
-        boolean isOnlyLatest = request.version() != null && number == null && store.hasContexts();
+        boolean isOnlyLatest =
+                request.version() != null
+                        && number == null
+                        && store.supports(FeatureLevel.SCHEMA_CONTEXTS);
         var eligible =
                 (isOnlyLatest && !versions.isEmpty() ? List.of(versions.getLast()) : versions)
                         .stream()
@@ -307,12 +322,17 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         boolean imports = settings.getMode() == Mode.IMPORT && request.id() != null;
         var versions =
                 registry.subject(subject)
-                        .versions(imports && request.number() != null && !store.hasContexts());
+                        .versions(
+                                imports
+                                        && request.number() != null
+                                        && !store.supports(FeatureLevel.SCHEMA_CONTEXTS));
         var existing = existing(candidate, versions, registry, deadline);
         if (existing.isPresent()) {
             return new Checked(existing.get(), null, null);
         }
-        store.requireLevel(candidate);
+        if (candidate.hasEdition()) {
+            store.requireEditions();
+        }
         if (imports) {
             // An ID belongs to all subjects of its context.
             access.require(AclOperation.ALTER, SchemasImage.GLOBAL, REGISTER);
@@ -321,7 +341,8 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         var title = candidate.valid().title().orElse(null);
         requireNewVersionAllowed(candidate.schema(), registry);
         var contract = inherited(registry);
-        if (store.hasContexts() && (request.version() != null || Contracts.hasVersion(contract))) {
+        if (store.supports(FeatureLevel.SCHEMA_CONTEXTS)
+                && (request.version() != null || Contracts.hasVersion(contract))) {
             contract = Contracts.withVersion(contract, nextNumber(registry));
         }
         var problems =
@@ -389,7 +410,8 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
     private Registered add(StoredSchema schema, SchemasImage registry, boolean skipsCheck) {
         int number = Objects.requireNonNullElseGet(request.number(), () -> nextNumber(registry));
         var replaced = registry.subject(subject).version(number);
-        if (replaced != null && !(replaced.deleted() && store.hasContexts())) {
+        if (replaced != null
+                && !(replaced.deleted() && store.supports(FeatureLevel.SCHEMA_CONTEXTS))) {
             throw RegistryError.NOT_PERMITTED.with(
                     "There is another schema or id in %s."
                             .formatted(new SubjectVersion(subject, number)));
@@ -407,7 +429,7 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
                         .setKeepsId(request.id() != null)
                         .setReusesDeletedId(skipsCheck)
                         .setReplacesDeleted(replaced != null)
-                        .setNormalizes(normalizes(registry) || mayRespell(schema, registry));
+                        .setNormalizes(normalizes(registry) || mayUseEquivalent(schema, registry));
         References.targets(schema, registry).forEach(each -> add.addReferencedIds(each.schemaId()));
         var outcome =
                 store.submit(
@@ -421,17 +443,17 @@ public record Registrar(SchemaStore store, Access access, String subject, Schema
         return new Registered(registry, number, ((Outcome.SchemaRegistered) outcome).schema());
     }
 
-    /// The order of members never counts in Avro, but a spelling that has an ID keeps it. Before
-    /// the finalization, an older node must find the spelling.
-    private boolean mayRespell(StoredSchema schema, SchemasImage registry) {
+    /// The order of members never counts in Avro, but a text that has an ID keeps it. Before the
+    /// finalization, an older node must find the text as it was sent.
+    private boolean mayUseEquivalent(StoredSchema schema, SchemasImage registry) {
         return schema.type() == SchemaType.AVRO
-                && store.hasContexts()
+                && store.supports(FeatureLevel.EQUIVALENT_SCHEMAS)
                 && registry.find(schema, false).isEmpty();
     }
 
     /// Clients send empty metadata, which must not need a feature level.
     private Contract requested() {
-        return store.hasContexts()
+        return store.supports(FeatureLevel.SCHEMA_CONTEXTS)
                 ? request.contract()
                 : Contracts.withoutEmptyParts(request.contract());
     }

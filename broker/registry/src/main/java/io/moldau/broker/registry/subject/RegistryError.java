@@ -49,4 +49,9 @@ public enum RegistryError {
     public RegistryException with(String message) {
         return new RegistryException(code, message);
     }
+
+    /// Rejects a feature of Confluent's registry by its name.
+    public static RegistryException unsupported(String what) {
+        return NOT_PERMITTED.with("Moldau's schema registry does not support %s.".formatted(what));
+    }
 }

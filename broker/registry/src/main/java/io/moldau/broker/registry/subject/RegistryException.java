@@ -15,12 +15,6 @@ public final class RegistryException extends RuntimeException {
         this.code = code;
     }
 
-    /// Rejects a feature of Confluent's registry by its name.
-    public static RegistryException unsupported(String what) {
-        return RegistryError.NOT_PERMITTED.with(
-                "Moldau's schema registry does not support %s.".formatted(what));
-    }
-
     public int code() {
         return code;
     }

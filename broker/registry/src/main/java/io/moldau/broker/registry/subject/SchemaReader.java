@@ -26,8 +26,6 @@ import org.jspecify.annotations.NullMarked;
 /// Finds schemas and versions for one request.
 @NullMarked
 public record SchemaReader(SchemaStore store, Access access) {
-    /// Selects the latest version.
-    public static final int LATEST = -1;
 
     /// A version with its subject and the state that has it.
     public record Found(SchemasImage registry, String subject, Version version) {
@@ -241,7 +239,7 @@ public record SchemaReader(SchemaStore store, Access access) {
 
     /// Returns the subject or the target of the alias, which the user may describe.
     public String resolve(String subject) {
-        return access.resolve(AclOperation.DESCRIBE, subject, store, Access.DESCRIBE);
+        return access.resolve(AclOperation.DESCRIBE, subject, store::current, Access.DESCRIBE);
     }
 
     /// Returns at least one version.
@@ -296,11 +294,15 @@ public record SchemaReader(SchemaStore store, Access access) {
         var place =
                 inContexts(registry, target)
                         .filter(each -> {
-                            var version = number == LATEST ? each.latest() : each.version(number);
+                            var version =
+                                    number == SchemaRequest.LATEST
+                                            ? each.latest()
+                                            : each.version(number);
                             // A serializer may write with the latest version.
                             return version != null
                                     && (withDeleted || !version.deleted())
-                                    && (number != LATEST || isReadBack(registry, target, version));
+                                    && (number != SchemaRequest.LATEST
+                                            || isReadBack(registry, target, version));
                         })
                         .findFirst()
                         .map(SubjectImage::name)
@@ -327,7 +329,7 @@ public record SchemaReader(SchemaStore store, Access access) {
         var versions = existing(registry, subject, withDeleted);
         var live = registry.subject(subject).versions(false);
         var version =
-                number != LATEST
+                number != SchemaRequest.LATEST
                         ? registry.subject(subject).version(number)
                         : (live.isEmpty() ? versions : live).getLast();
         if (version == null || (version.deleted() && !withDeleted)) {

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /// A schema as a client sends it.
 ///
 /// @param text empty for that of the latest version, whose type and references then apply too
-/// @param references as they are spelled; a version of -1 stands for the latest
+/// @param references as the client has written them; the version -1 means the latest
 /// @param normalizes whether the request itself asks for it, whatever the subject's setting
 /// @param id kept in the mode IMPORT, as are `version` and `guid`
-/// @param version [SchemaReader#LATEST] for the next one, unless the latest has the schema
+/// @param version [#LATEST] for the next one, unless the latest has the schema
 @NullMarked
 public record SchemaRequest(
         SchemaType type,
@@ -27,6 +27,9 @@ public record SchemaRequest(
         @Nullable Integer id,
         @Nullable Integer version,
         @Nullable UUID guid) {
+    /// Selects the latest version.
+    public static final int LATEST = -1;
+
     SchemaRequest withText(String other) {
         return new SchemaRequest(
                 type, other, references, contract, client, normalizes, id, version, guid);
@@ -39,6 +42,6 @@ public record SchemaRequest(
 
     /// Returns the number that the version must have.
     @Nullable Integer number() {
-        return version == null || version == SchemaReader.LATEST ? null : version;
+        return version == null || version == LATEST ? null : version;
     }
 }

@@ -16,6 +16,7 @@ import io.moldau.metadata.schema.command.RegistryDecisions;
 import io.moldau.proto.registry.RegistryChange;
 import io.moldau.proto.registry.SubjectChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -181,10 +182,7 @@ public final class SchemaStore {
             String request,
             Map<String, ?> details) {
         requireLevel(change);
-        change.setRevision(checked.subject(change.getSubject()).revision())
-                .setGlobalRevision(checked.subject(Contexts.of(change.getSubject())).revision())
-                .setRootRevision(checked.subject(Contexts.ROOT).revision());
-        var submitted = store.submit(commandOf(RegistryChange.newBuilder().setSubject(change)));
+        var submitted = store.submit(commandOf(basedOn(checked, change)));
         var outcome = submitted.exceptionally(_ -> null).join();
         if (outcome instanceof Outcome.Rejected rejected
                 && rejected.error() == RegistryDecisions.STALE) {
@@ -196,7 +194,33 @@ public final class SchemaStore {
             logged.put("id", schema.id());
         }
         access.onChange(request, change.getSubject(), logged, submitted);
-        if (await(submitted) instanceof Outcome.Rejected(var error, var message)) {
+        requireAccepted(await(submitted));
+        return outcome;
+    }
+
+    /// Throws what [#submit] would throw for one of these changes, after those before it.
+    void simulate(List<Function<SchemasImage, SubjectChange.Builder>> changes) {
+        var image = store.image();
+        for (var change : changes) {
+            var registry = image.schemas();
+            var decision =
+                    RegistryDecisions.decide(
+                            basedOn(registry, change.apply(registry)).build(), image);
+            requireAccepted(decision.outcome());
+            image = decision.image();
+        }
+    }
+
+    private static RegistryChange.Builder basedOn(
+            SchemasImage checked, SubjectChange.Builder change) {
+        change.setRevision(checked.subject(change.getSubject()).revision())
+                .setGlobalRevision(checked.subject(Contexts.of(change.getSubject())).revision())
+                .setRootRevision(checked.subject(Contexts.ROOT).revision());
+        return RegistryChange.newBuilder().setSubject(change);
+    }
+
+    private static void requireAccepted(Outcome outcome) {
+        if (outcome instanceof Outcome.Rejected(var error, var message)) {
             throw (error == RegistryDecisions.REFERENCED
                             ? RegistryError.REFERENCE_EXISTS
                             : error == RegistryDecisions.ASSOCIATED
@@ -206,7 +230,6 @@ public final class SchemaStore {
                                             : RegistryError.NOT_PERMITTED)
                     .with(message);
         }
-        return outcome;
     }
 
     /// Makes a context assign only higher IDs.
@@ -243,16 +266,19 @@ public final class SchemaStore {
         }
     }
 
-    /// Returns true if the cluster has the feature level of contexts and contracts.
-    boolean hasContexts() {
-        return store.image().supports(FeatureLevel.SCHEMA_CONTEXTS);
+    int featureLevel() {
+        return store.image().featureLevel();
+    }
+
+    boolean supports(FeatureLevel level) {
+        return store.image().supports(level);
     }
 
     /// An older node could not parse an edition, which it must do for the subject's next version.
-    void requireLevel(Candidate candidate) {
-        if (candidate.hasEdition() && !hasContexts()) {
+    void requireEditions() {
+        if (!supports(FeatureLevel.PROTOBUF_EDITIONS)) {
             awaitBarrier();
-            if (!hasContexts()) {
+            if (!supports(FeatureLevel.PROTOBUF_EDITIONS)) {
                 throwIfRejected(FeatureDecisions.levelTooLow("Editions of Protobuf require"));
             }
         }
@@ -263,7 +289,7 @@ public final class SchemaStore {
     }
 
     private void requireLevel(RegistryChange.Builder change) {
-        if (!hasContexts()) {
+        if (!supports(FeatureLevel.SCHEMA_CONTEXTS)) {
             awaitBarrier();
             throwIfRejected(FeatureDecisions.checkSupported(commandOf(change), store.image()));
         }

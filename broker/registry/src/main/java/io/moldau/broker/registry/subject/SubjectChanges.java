@@ -2,6 +2,7 @@ package io.moldau.broker.registry.subject;
 
 import com.google.protobuf.MessageLite;
 import io.moldau.broker.admin.route.ApiException;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.SubjectImage;
@@ -40,13 +41,9 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
 
     private SubjectChanges resolved() {
         return new SubjectChanges(
-                store, access, access.resolve(AclOperation.DELETE, subject, store, DELETE));
-    }
-
-    /// Deletes the subject permanently, even if it is an alias. The caller checks the permission.
-    void purge() {
-        var _ = deleteAll(false);
-        var _ = deleteAll(true);
+                store,
+                access,
+                access.resolve(AclOperation.DELETE, subject, store::current, DELETE));
     }
 
     private List<Integer> deleteAll(boolean isPermanent) {
@@ -78,7 +75,7 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
                                     registry,
                                     subject,
                                     number,
-                                    number != SchemaReader.LATEST || isPermanent);
+                                    number != SchemaRequest.LATEST || isPermanent);
                     if (isPermanent && !found.version().deleted()) {
                         throw RegistryError.VERSION_NOT_SOFT_DELETED.with(
                                 "Soft delete %s before you delete it permanently."
@@ -108,14 +105,18 @@ public record SubjectChanges(SchemaStore store, Access access, String subject) {
                         .addAllNumbers(numbers)
                         .setPermanent(isPermanent)
                         .setClearsSettings(clearsSettings);
-        var _ =
-                store.submit(
-                        registry,
-                        SubjectChange.newBuilder().setSubject(subject).setDelete(delete),
-                        access,
-                        DELETE,
-                        Map.of("versions", numbers, "permanent", isPermanent));
+        var _ = submit(registry, delete.build());
         return numbers;
+    }
+
+    /// Does not follow an alias. The caller checks the permission.
+    Outcome submit(SchemasImage registry, DeleteVersions delete) {
+        return store.submit(
+                registry,
+                SubjectChange.newBuilder().setSubject(subject).setDelete(delete),
+                access,
+                DELETE,
+                Map.of("versions", delete.getNumbersList(), "permanent", delete.getPermanent()));
     }
 
     /// Every user may read the settings of a context, which apply to all its subjects.

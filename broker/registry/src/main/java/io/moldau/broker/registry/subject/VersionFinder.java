@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the version of a subject that has the schema of a request, however the two are spelled.
+/// Finds the version of a subject that has the schema of a request, or an equivalent text.
 ///
 /// Digests decide most requests. Other versions are compared by their fingerprints, for which a
 /// node parses each at most once.
@@ -33,24 +33,24 @@ final class VersionFinder {
     private final Candidate candidate;
     private final SchemasImage registry;
     private final boolean normalizes;
-    private final boolean ignoresSpelling;
+    private final boolean matchesEquivalent;
     private final Deadline deadline;
     private final Map<Integer, Boolean> equivalentIds = new HashMap<>();
     private @Nullable UUID fingerprint;
 
-    /// @param ignoresSpelling false for a registration before the finalization, whose spelling an
+    /// @param matchesEquivalent false for a registration before the finalization, whose text an
     ///   older node must find. That one compares only digests, and Avro with inlined references. It
     ///   does not apply to Protobuf, for which an older node may have stored another text.
     VersionFinder(
             Candidate candidate,
             SchemasImage registry,
             boolean normalizes,
-            boolean ignoresSpelling,
+            boolean matchesEquivalent,
             Deadline deadline) {
         this.candidate = candidate;
         this.registry = registry;
         this.normalizes = normalizes;
-        this.ignoresSpelling = ignoresSpelling;
+        this.matchesEquivalent = matchesEquivalent;
         this.deadline = deadline;
     }
 
@@ -75,7 +75,7 @@ final class VersionFinder {
         return findSchema(versions, _ -> true);
     }
 
-    /// Returns the last of the versions with the closest spelling.
+    /// Returns the last of the versions with the most similar text.
     private Optional<Version> findSchema(List<Version> versions, Predicate<Version> hasContract) {
         var schema = candidate.schema();
         for (var isEqual :
@@ -124,7 +124,7 @@ final class VersionFinder {
         if (references.isEmpty() && !stored.references().isEmpty()) {
             return stored.type() == SchemaType.AVRO;
         }
-        return (ignoresSpelling || stored.type() == SchemaType.PROTOBUF)
+        return (matchesEquivalent || stored.type() == SchemaType.PROTOBUF)
                 && (normalizes
                         ? Set.copyOf(references).equals(Set.copyOf(stored.references()))
                         : references.equals(stored.references()));

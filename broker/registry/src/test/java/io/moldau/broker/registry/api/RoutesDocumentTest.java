@@ -36,14 +36,13 @@ class RoutesDocumentTest {
 
         assertThat(documented)
                 .containsExactlyInAnyOrderElementsOf(
-                        new RouteTable("id")
-                                .all().stream()
-                                        .map(route ->
-                                                "%s %s %s"
-                                                        .formatted(
-                                                                route.method(),
-                                                                route.path(),
-                                                                route.isServed()))
-                                        .toList());
+                        RegistryRoutes.of("id").all().stream()
+                                .map(route ->
+                                        "%s %s %s"
+                                                .formatted(
+                                                        route.method(),
+                                                        route.path(),
+                                                        route.isServed()))
+                                .toList());
     }
 }
