@@ -172,6 +172,9 @@ public enum FeatureLevel {
     /// The topic settings for the validation of produced records, which earlier nodes would ignore.
     SCHEMA_VALIDATION(20),
 
+    /// Links that both clusters store, so that they can exchange their roles.
+    STANDBY_PAIRS(20),
+
     /// Records are synced before they are acknowledged, unless a topic sets `write.caching`. A log
     /// directory has a journal.
     DURABLE_WRITES(20);

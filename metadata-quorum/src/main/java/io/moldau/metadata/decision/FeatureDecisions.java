@@ -195,6 +195,11 @@ public final class FeatureDecisions {
                 && !image.supports(FeatureLevel.LINK_COMPARISONS)) {
             return levelTooLow("Recording or accepting the differences of a link requires");
         }
+        if (command instanceof ChangeLink(var change)
+                && (change.hasPair() || change.getCreate().hasPair())
+                && !image.supports(FeatureLevel.STANDBY_PAIRS)) {
+            return levelTooLow("A standby cluster requires");
+        }
         return command instanceof SecurityCommand && !image.supports(FeatureLevel.SECURITY)
                 ? levelTooLow("Users, ACLs and quotas require")
                 : null;

@@ -40,6 +40,12 @@ public record Links(
         return links.get(name);
     }
 
+    /// Returns the link of this cluster's pair, or null. Such a link is the cluster's only one.
+    public @Nullable Link pairLink() {
+        var only = links.size() == 1 ? links.values().iterator().next() : null;
+        return only != null && only.hasPair() ? only : null;
+    }
+
     public @Nullable LinkedTopic topic(String name) {
         return topics.isEmpty() ? null : topics.get(name);
     }

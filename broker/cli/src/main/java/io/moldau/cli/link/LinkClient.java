@@ -19,11 +19,16 @@ final class LinkClient implements AutoCloseable {
     private static final int REQUEST_TIMEOUT_MS = 90_000;
 
     private final EnvelopeClient client;
+    private final String bootstrapServers;
 
     LinkClient(ClientOptions options) {
-        client =
-                new EnvelopeClient(
-                        options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS)));
+        var properties = options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS));
+        bootstrapServers = properties.getProperty("bootstrap.servers");
+        client = new EnvelopeClient(properties);
+    }
+
+    String bootstrapServers() {
+        return bootstrapServers;
     }
 
     /// Sends a request once, to any node.

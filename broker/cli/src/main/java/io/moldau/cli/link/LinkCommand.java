@@ -2,6 +2,7 @@ package io.moldau.cli.link;
 
 import static io.moldau.cli.text.Words.count;
 
+import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.CreateRequest;
@@ -88,6 +89,26 @@ public final class LinkCommand extends CommandGroup {
                         "copy although more clients could read the topics here than in the source")
         private boolean allowsWeakerProtection;
 
+        @Option(
+                names = "--standby",
+                description =
+                        "make this cluster the standby of a Moldau cluster: it copies everything, rejects all writes, and can take over")
+        private boolean isStandby;
+
+        @Option(
+                names = "--standby-address",
+                paramLabel = "HOST:PORT,…",
+                description =
+                        "bootstrap servers with which the primary reaches this cluster (default: those of -b)")
+        private String standbyAddress;
+
+        @Option(
+                names = "--standby-config",
+                paramLabel = "FILE",
+                description =
+                        "TLS and SASL settings with which the primary connects to this cluster (default: those of --source-config)")
+        private Path standbyConfig;
+
         @Option(names = "--dry-run", description = "only check the source")
         private boolean dryRun;
 
@@ -105,6 +126,16 @@ public final class LinkCommand extends CommandGroup {
                             .setSettings(settings)
                             .setDryRun(dryRun)
                             .setAllowsWeakerProtection(allowsWeakerProtection);
+            if (isStandby) {
+                create.setStandby(
+                        SourceOptions.connection(
+                                standbyAddress != null
+                                        ? standbyAddress
+                                        : cluster.bootstrapServers(),
+                                standbyConfig != null ? standbyConfig : sourceConfig));
+            } else if (standbyAddress != null || standbyConfig != null) {
+                throw CliException.usage("--standby-address and --standby-config need --standby.");
+            }
             var response = cluster.send(request().setCreate(create));
             int partitions =
                     response.getSelectedMap().values().stream().mapToInt(count -> count).sum();

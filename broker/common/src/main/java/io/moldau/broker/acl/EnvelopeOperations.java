@@ -13,8 +13,12 @@ import org.jspecify.annotations.NullMarked;
 public final class EnvelopeOperations {
     private EnvelopeOperations() {}
 
-    /// A link creates ACLs, which requires `ALTER`, so every change needs that operation.
+    /// A link creates ACLs, which requires `ALTER`, so every change needs that operation. The other
+    /// cluster of a pair reads all state, like a node.
     public static AclOperation of(MessageLite request) {
+        if (request instanceof LinkRequest link && link.hasPeer()) {
+            return AclOperation.CLUSTER_ACTION;
+        }
         return isRead(request) ? AclOperation.DESCRIBE : AclOperation.ALTER;
     }
 

@@ -45,6 +45,9 @@ record CutoverOperations(LinkContext link) {
 
     LinkResponse.Builder promote(PromoteRequest request) throws LinkException {
         var current = link.requireLink();
+        if (current.hasPair()) {
+            return new PromotionOperations(link).promote(current, request);
+        }
         boolean isAll = request.getTopics().isEmpty();
         var topics = select(request.getTopics(), Links::isCopy);
         if (topics.isEmpty() && (!isAll || current.getPromoted())) {

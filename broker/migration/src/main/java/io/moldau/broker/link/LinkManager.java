@@ -3,6 +3,7 @@ package io.moldau.broker.link;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.copy.LinkWorker;
 import io.moldau.broker.link.copy.LinkedTopicStats;
+import io.moldau.broker.link.peer.PeerMonitor;
 import io.moldau.broker.link.sync.LinkController;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.metadata.ClusterImage;
@@ -34,10 +35,15 @@ public final class LinkManager implements ImageListener, AutoCloseable {
             boolean canReadMetadata,
             Collection<LinkedTopicStats> topics) {}
 
-    private record Running(LinkWorker worker, LinkController controller, List<Thread> threads) {
+    private record Running(
+            LinkWorker worker,
+            LinkController controller,
+            PeerMonitor monitor,
+            List<Thread> threads) {
         void stop() {
             worker.stop();
             controller.stop();
+            monitor.stop();
         }
     }
 
@@ -80,8 +86,9 @@ public final class LinkManager implements ImageListener, AutoCloseable {
                 Thread.startVirtualThread(running.remove(name)::stop); // It may block.
             }
         }
-        for (var name : links.keySet()) {
-            var link = running.computeIfAbsent(name, this::startLink);
+        for (var current : links.values()) {
+            var link = running.computeIfAbsent(current.getName(), this::startLink);
+            link.monitor().onChanged(current);
             link.worker().wake();
             link.controller().wake();
         }
@@ -91,11 +98,14 @@ public final class LinkManager implements ImageListener, AutoCloseable {
         var context = contexts.apply(name);
         var worker = new LinkWorker(context, replicaManager);
         var controller = new LinkController(context, controllerRole);
+        var monitor = new PeerMonitor(context);
         var threads = Thread.ofPlatform().daemon(true);
         return new Running(
                 worker,
                 controller,
+                monitor,
                 List.of(
+                        threads.name("link-" + name + "-peer").start(monitor),
                         threads.name("link-" + name).start(worker),
                         threads.name("link-" + name + "-controller").start(controller)));
     }

@@ -74,19 +74,27 @@ record LinkOperations(LinkContext link) {
         return response;
     }
 
-    LinkResponse.Builder create(CreateRequest request) throws LinkException {
-        if (!NAME.matcher(link.name()).matches()) {
+    static void checkName(String name) throws LinkException {
+        if (!NAME.matcher(name).matches()) {
             throw new LinkException(
                     "The name of a link has 1 to 64 ASCII letters, digits, '.', '_' and '-'.");
         }
-        if (link.link() != null) {
+    }
+
+    LinkResponse.Builder create(CreateRequest request) throws LinkException {
+        checkName(link.name());
+        if (request.hasStandby()) {
+            PairSetup.checkSettings(request.getSettings());
+        } else if (link.link() != null) {
             throw new LinkException("The link %s already exists.".formatted(link.name()));
         }
         var response = LinkResponse.newBuilder();
         var settings = withoutUnsupported(request.getSettings(), response);
         CutoverOperations.compile(settings.getTopics());
         var source = new SourceConfig(link.name(), settings);
-        var checked = SourceCheck.run(link, source, request.getAllowsWeakerProtection());
+        var checked =
+                SourceCheck.run(
+                        link, source, request.getAllowsWeakerProtection(), request.hasStandby());
         var create =
                 LinkChange.newBuilder()
                         .setCreate(
@@ -95,7 +103,10 @@ record LinkOperations(LinkContext link) {
                                         .setSourceClusterId(checked.clusterId())
                                         .addAllSchemaIdRanges(SourceSchemaIds.rangesOf(source))
                                         .setSeed(ThreadLocalRandom.current().nextInt()));
-        if (request.getDryRun()) {
+        if (request.hasStandby()) {
+            var standby = withoutUnsupported(request.getStandby(), LinkResponse.newBuilder());
+            new PairSetup(link).create(create.getCreateBuilder(), standby, request.getDryRun());
+        } else if (request.getDryRun()) {
             link.validate(create);
         } else {
             link.apply(create);

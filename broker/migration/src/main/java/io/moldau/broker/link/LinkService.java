@@ -13,8 +13,12 @@ import java.util.concurrent.Semaphore;
 public final class LinkService {
     private static final int REQUESTS_MAX = 16;
 
+    /// Every node of the other cluster of a pair sends requests.
+    private static final int PEER_REQUESTS_MAX = 512;
+
     private final ReplicaManager replicaManager;
-    private final Semaphore permits = new Semaphore(REQUESTS_MAX);
+    private final Semaphore operatorPermits = new Semaphore(REQUESTS_MAX);
+    private final Semaphore peerPermits = new Semaphore(PEER_REQUESTS_MAX);
 
     public LinkService(ReplicaManager replicaManager) {
         this.replicaManager = replicaManager;
@@ -22,16 +26,18 @@ public final class LinkService {
 
     /// @param context that of the link which the request names
     public CompletableFuture<LinkResponse> handle(LinkContext context, LinkRequest request) {
+        boolean isPeer = request.hasPeer();
+        var permits = isPeer ? peerPermits : operatorPermits;
+        var threads = isPeer ? Thread.ofVirtual() : Thread.ofPlatform().daemon(true);
         if (!permits.tryAcquire()) {
             return CompletableFuture.completedFuture(
                     error(
                             "The node is already running %s link requests; try again."
-                                    .formatted(REQUESTS_MAX),
+                                    .formatted(isPeer ? PEER_REQUESTS_MAX : REQUESTS_MAX),
                             true));
         }
         return CompletableFuture.supplyAsync(
-                        () -> run(context, request),
-                        Thread.ofPlatform().name("link-request").daemon(true)::start)
+                        () -> run(context, request), threads.name("link-request")::start)
                 .whenComplete((_, _) -> permits.release());
     }
 
@@ -60,6 +66,7 @@ public final class LinkService {
                     new VerifyOperations(context, request).save(request.getSaveComparison());
             case PROMOTE -> new CutoverOperations(context).promote(request.getPromote());
             case REVERSE -> new CutoverOperations(context).reverse(request.getReverse());
+            case PEER -> new PeerOperations(context).handle(request.getPeer());
             case KIND_NOT_SET ->
                     throw new LinkException("This node does not support the request; upgrade it.");
         };

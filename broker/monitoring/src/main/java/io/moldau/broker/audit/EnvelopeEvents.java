@@ -17,6 +17,7 @@ import io.moldau.proto.balancer.BalancerResponse;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
+import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.tiering.StoreCall;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -183,7 +184,25 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                         .with("acceptedNames", reverse.getAcceptedNamesList()));
             }
             case SAVE_COMPARISON -> link("SaveLinkComparison", name, event -> event);
+            case PEER -> describe(name, request.getPeer());
             case DESCRIBE, VERIFY, COMPARE, KIND_NOT_SET -> null;
+        };
+    }
+
+    private static @Nullable Pending<EnvelopeResponseData> describe(
+            String name, PeerRequest request) {
+        return switch (request.getKindCase()) {
+            case JOIN ->
+                    link(
+                            "AddStandby",
+                            name,
+                            event ->
+                                    event.with("clusterId", request.getClusterId())
+                                            .with(
+                                                    "standby",
+                                                    request.getJoin().getBootstrapServers())
+                                            .validateOnly(request.getJoin().getDryRun()));
+            case KIND_NOT_SET -> null;
         };
     }
 

@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.StartOptions;
 import io.moldau.cli.CommandResult;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.proto.link.PairRole;
 import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,6 +107,20 @@ public final class LinkNode implements AutoCloseable {
     void linkFrom(LinkNode source) {
         run("link create old --from " + source.address());
         run("link status old --wait");
+    }
+
+    /// Makes this node the standby of the pair `dr`, and waits until it has caught up.
+    void standByFor(LinkNode primary) {
+        run("link create dr --standby --from " + primary.address());
+        run("link status dr --wait");
+    }
+
+    void awaitRole(PairRole role) {
+        eventually().until(() -> Pairs.is(image().links().link("dr"), role));
+    }
+
+    ClusterImage image() {
+        return nodes.node(number).image();
     }
 
     void awaitStatus(String... expected) {

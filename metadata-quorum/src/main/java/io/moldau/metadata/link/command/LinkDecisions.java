@@ -45,7 +45,9 @@ public final class LinkDecisions {
         }
         var change = command.change();
         if (change.hasCreate()) {
-            return create(change.getLink(), change.getCreate(), image);
+            return change.getCreate().hasPair()
+                    ? new PairCreation(change.getLink(), change.getCreate(), image).decide()
+                    : create(change.getLink(), change.getCreate(), image);
         }
         var link = image.links().link(change.getLink());
         return link == null
@@ -54,6 +56,11 @@ public final class LinkDecisions {
     }
 
     private static Decision change(Link link, LinkChange change, ClusterImage image) {
+        if (link.hasPair() && (change.hasForcePromotion() || change.hasReverse())) {
+            return invalid(
+                    image,
+                    "The clusters of a pair change their roles only for all topics: use 'moldau link switchover', or 'moldau link promote --force' without --topics.");
+        }
         return switch (change.getKindCase()) {
             case ALTER -> alter(link, change.getAlter(), image);
             case DELETE -> delete(link, image);
@@ -82,17 +89,25 @@ public final class LinkDecisions {
                             PendingWriteDecisions.onFencesChecked(
                                     link, change.getFencesCheckedMs()),
                             image);
+            case PAIR -> new PairDecisions(link, change.getPair(), image).decide();
             case CREATE, KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }
 
-    private static Decision create(String name, CreateLink command, ClusterImage image) {
+    static Decision create(String name, CreateLink command, ClusterImage image) {
         var links = image.links();
         if (links.link(name) != null) {
             return invalid(image, "The link %s already exists.".formatted(name));
         }
         if (name.isEmpty()) {
             return invalid(image, "The name of a link must not be empty.");
+        }
+        var pair = links.pairLink();
+        if (pair != null) {
+            return invalid(
+                    image,
+                    "A primary or standby can have no other link, and this cluster is part of the pair %s."
+                            .formatted(pair.getName()));
         }
         if (links.links().size() >= LINKS_MAX) {
             return invalid(
@@ -277,7 +292,7 @@ public final class LinkDecisions {
         return promote(forced, topics, names.isEmpty(), image);
     }
 
-    private static Decision promote(
+    static Decision promote(
             Link.Builder link, List<LinkedTopic> topics, boolean isAll, ClusterImage image) {
         if (isAll) {
             link.setPromoted(true).clearReport();
@@ -310,7 +325,7 @@ public final class LinkDecisions {
         return put(links, image);
     }
 
-    private static Decision put(Link.Builder link, ClusterImage image) {
+    static Decision put(Link.Builder link, ClusterImage image) {
         return put(image.links().with(link.build()), image);
     }
 

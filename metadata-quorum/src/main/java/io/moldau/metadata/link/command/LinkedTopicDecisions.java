@@ -176,6 +176,15 @@ final class LinkedTopicDecisions {
     /// Starts the same new leader epoch in all partitions. That fences the copying, and separates
     /// the copied records from later ones.
     static LinkedTopic promote(LinkedTopic topic, ClusterImage image, ImageEdit edit) {
+        return topic.toBuilder()
+                .setState(State.PROMOTED)
+                .setPromotedEpoch(startEpoch(topic, image, edit))
+                .clearFailure()
+                .build();
+    }
+
+    /// Returns the new leader epoch of all partitions.
+    static int startEpoch(LinkedTopic topic, ClusterImage image, ImageEdit edit) {
         var before = localOf(topic, image);
         int epoch =
                 before.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0)
@@ -185,11 +194,7 @@ final class LinkedTopicDecisions {
             local.set(i, inEpoch(local.get(i), epoch));
         }
         edit.put(local.build());
-        return topic.toBuilder()
-                .setState(State.PROMOTED)
-                .setPromotedEpoch(epoch)
-                .clearFailure()
-                .build();
+        return epoch;
     }
 
     private static PartitionImage inEpoch(PartitionImage partition, int leaderEpoch) {
@@ -207,7 +212,7 @@ final class LinkedTopicDecisions {
         return Objects.requireNonNull(image.topic(topic.getName()));
     }
 
-    private static @Nullable LinkedTopic find(String topicId, ClusterImage image) {
+    static @Nullable LinkedTopic find(String topicId, ClusterImage image) {
         var id = parseId(topicId);
         var name = id == null ? null : image.topicName(id);
         return name == null ? null : image.links().topic(name);

@@ -1,5 +1,6 @@
 package io.moldau.broker.api.authz;
 
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.DELETE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
@@ -49,6 +50,9 @@ final class EnvelopeAuthorization {
             case BackupCall call when call.hasRestore() ->
                     missingPermission(context, call.getRestore())
                             .map(missing -> response(Errors.TOPIC_AUTHORIZATION_FAILED, missing));
+            case LinkRequest link
+                    when link.getPeer().hasJoin() && !context.authorize(ALTER, Resource.CLUSTER) ->
+                    Optional.of(response(Errors.CLUSTER_AUTHORIZATION_FAILED, ""));
             case LinkRequest link when !allows(context, link) ->
                     Optional.of(response(Errors.TOPIC_AUTHORIZATION_FAILED, ""));
             case null, default -> Optional.empty();
@@ -107,7 +111,7 @@ final class EnvelopeAuthorization {
                                                     Links.isCopy(topic)
                                                             || topic.getState()
                                                                     == LinkedTopic.State.RETURNED));
-            case DESCRIBE, CREATE, PROMOTE, COMPARE, SAVE_COMPARISON, KIND_NOT_SET -> true;
+            case DESCRIBE, CREATE, PEER, PROMOTE, COMPARE, SAVE_COMPARISON, KIND_NOT_SET -> true;
         };
     }
 

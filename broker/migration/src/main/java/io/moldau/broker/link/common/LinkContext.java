@@ -9,11 +9,14 @@ import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.metadata.machine.MetadataMachine;
 import io.moldau.proto.link.FailTopic;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.PairChange;
+import io.moldau.proto.link.PairState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -105,6 +108,20 @@ public record LinkContext(
     /// Submits a command and waits until it is applied.
     public void apply(LinkChange.Builder change) throws LinkException {
         await(submit(change));
+    }
+
+    /// Changes the pair, unless its epoch is no longer that of `current`, and waits like [#apply].
+    public void apply(Link current, PairChange.Builder change) throws LinkException {
+        change.setEpoch(current.getPair().getOwn().getEpoch()).setTimeMs(clock.wallMs());
+        apply(LinkChange.newBuilder().setPair(change));
+    }
+
+    /// Stores what the other cluster of the pair has said of itself, which may change the role.
+    public void observe(PairState peer) throws LinkException {
+        var current = requireLink();
+        if (Pairs.isNews(current.getPair(), peer)) {
+            apply(current, PairChange.newBuilder().setObserve(peer));
+        }
     }
 
     /// Like [#apply], but changes nothing.

@@ -11,6 +11,7 @@ import io.moldau.env.HostPort;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
@@ -97,7 +98,7 @@ public final class LinkWorker implements Runnable {
             tasks.values().forEach(PartitionTask::cancel);
             sessions.values().forEach(session -> session.signal.wake());
         }
-        updateTasks(image);
+        updateTasks(current, image);
         if (endsReport.isDone()) {
             endsReport = submit(promotedEndsIn(image));
         }
@@ -119,11 +120,15 @@ public final class LinkWorker implements Runnable {
         }
     }
 
-    private void updateTasks(ClusterImage image) {
+    private void updateTasks(Link current, ClusterImage image) {
         var wanted = new HashSet<TopicPartition>();
         for (var topic : image.links().topics().values()) {
             var local = image.topic(topic.getName());
             if (local == null || !topic.getLink().equals(link.name()) || !Links.isActive(topic)) {
+                continue;
+            }
+            if (current.hasPair()
+                    && (!Pairs.mayCopy(current) || topic.getSourceTopicId().isEmpty())) {
                 continue;
             }
             for (int i = 0; i < local.partitions().size(); i++) {

@@ -3,6 +3,7 @@ package io.moldau.broker.link.source;
 import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.peer.PeerClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,9 +42,11 @@ public final class SourceCluster implements AutoCloseable {
 
     private final SourceConfig config;
     private final Admin admin;
+    private final PeerClient peer;
 
     public SourceCluster(SourceConfig config) throws LinkException {
         this.config = config;
+        this.peer = new PeerClient(config);
         try {
             this.admin = config.newAdmin();
         } catch (IOException e) {
@@ -53,6 +56,11 @@ public final class SourceCluster implements AutoCloseable {
 
     public SourceConfig config() {
         return config;
+    }
+
+    /// Returns the client for the requests that only a Moldau cluster serves.
+    public PeerClient peer() {
+        return peer;
     }
 
     public Admin admin() {
@@ -154,5 +162,6 @@ public final class SourceCluster implements AutoCloseable {
     @Override
     public void close() {
         admin.close(Duration.ZERO);
+        peer.close();
     }
 }

@@ -3,12 +3,14 @@ package io.moldau.broker.link.sync;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.LocalGroups;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.EndCutover;
 import io.moldau.proto.link.Link;
@@ -16,6 +18,8 @@ import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkReport;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
+import io.moldau.proto.link.PairChange;
+import io.moldau.proto.link.PairRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,6 +107,7 @@ public final class LinkController implements Runnable {
             link = node.as(current);
             topicSync = new TopicSync(link);
             cutover = null;
+            nextSyncMs = link.nowMs();
         }
     }
 
@@ -111,6 +116,10 @@ public final class LinkController implements Runnable {
         pending.getNodeIdsList().stream()
                 .filter(id -> link.image().node(id) == null)
                 .forEach(this::abandonWrite);
+        if (Pairs.is(current, PairRole.PROMOTING)) {
+            continuePromotion(current);
+            return;
+        }
         if (current.hasCutover()) {
             continueCutover(current);
             return;
@@ -143,6 +152,7 @@ public final class LinkController implements Runnable {
 
     private boolean hasWork(Link current) {
         return !current.getPaused()
+                && Pairs.mayCopy(current)
                 && (!current.getPromoted() || link.topics().stream().anyMatch(Links::isActive));
     }
 
@@ -187,6 +197,9 @@ public final class LinkController implements Runnable {
             SourceFence.removeObsolete(link, cluster);
             SourceFence.repair(link, cluster);
             if (hasWork(current)) {
+                if (current.hasPair()) {
+                    TopicAdoption.run(link, current, cluster.peer());
+                }
                 notices.addAll(topicSync.run(cluster, current).notices());
                 notices.addAll(AccessSync.run(link, cluster));
                 var copies = topicsIn(State.COPYING);
@@ -205,6 +218,19 @@ public final class LinkController implements Runnable {
 
     private List<LinkedTopic> topicsIn(State state) {
         return link.topics().stream().filter(topic -> topic.getState() == state).toList();
+    }
+
+    private void continuePromotion(Link current) {
+        disconnect();
+        try {
+            new LocalGroups(link, link.topics().stream().filter(Links::isCopy).toList())
+                    .renewCopies();
+            link.apply(
+                    current,
+                    PairChange.newBuilder().setEndPromotion(PairChange.Step.getDefaultInstance()));
+        } catch (LinkException e) {
+            report(current, LinkReport.newBuilder().setProblem(e.getMessage()).build());
+        }
     }
 
     private void continueCutover(Link current) {

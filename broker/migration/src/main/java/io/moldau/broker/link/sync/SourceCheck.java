@@ -41,19 +41,22 @@ public final class SourceCheck {
         this.source = source;
     }
 
-    public static Result run(LinkContext link, SourceConfig config, boolean allowsWeakerProtection)
+    public static Result run(
+            LinkContext link, SourceConfig config, boolean allowsWeakerProtection, boolean isPair)
             throws LinkException {
         var clusterId = clusterIdOf(config);
         try (var source = new SourceCluster(config)) {
             var check = new SourceCheck(link, source);
             var partitionCounts = check.checkTopics();
-            check.checkGroups();
-            check.checkAccess();
+            if (!isPair) {
+                check.checkGroups();
+                check.checkAccess();
+                check.notices.add(
+                        "Broker and group settings, delegation tokens and transactional IDs are not copied; transactional producers get new producer IDs here.");
+            }
             if (!allowsWeakerProtection) {
                 new ProtectionCheck(link, source).run(partitionCounts.keySet());
             }
-            check.notices.add(
-                    "Broker and group settings, delegation tokens and transactional IDs are not copied; transactional producers get new producer IDs here.");
             return new Result(clusterId, partitionCounts, check.notices);
         }
     }
@@ -88,7 +91,7 @@ public final class SourceCheck {
 
     private Map<String, Integer> checkTopics() throws LinkException {
         var names = source.selectedTopics();
-        var existing = names.stream().filter(name -> link.image().topic(name) != null).toList();
+        var existing = names.stream().filter(this::existsWithoutThisLink).toList();
         if (!existing.isEmpty()) {
             throw new LinkException(
                     "These topics already exist in this cluster: %s. Delete them here, or exclude them with --topics."
@@ -135,6 +138,12 @@ public final class SourceCheck {
                     "The source has no topic IDs, so a topic that is deleted and created again may go unnoticed; check with 'moldau link verify'.");
         }
         return partitionCounts;
+    }
+
+    private boolean existsWithoutThisLink(String name) {
+        var linked = link.image().links().topic(name);
+        return link.image().topic(name) != null
+                && (linked == null || !linked.getLink().equals(link.name()));
     }
 
     private void checkGroups() throws LinkException {

@@ -1,0 +1,110 @@
+package io.moldau.broker.link;
+
+import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.proto.link.CreateLink;
+import io.moldau.proto.link.JoinRequest;
+import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.LinkRequest;
+import io.moldau.proto.link.LinkSettings;
+import io.moldau.proto.link.Pair;
+import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.PairState;
+import io.moldau.proto.link.PeerRequest;
+import io.moldau.proto.link.PeerResponse;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.NullMarked;
+
+/// Creates a pair. The primary stores it first, and a repeated command completes an interrupted
+/// one.
+@NullMarked
+record PairSetup(LinkContext link) {
+    private static final String ALL_TOPICS = ".*";
+
+    static void checkSettings(LinkSettings settings) throws LinkException {
+        if (!settings.getTopics().equals(ALL_TOPICS)
+                || settings.getSkipAcls()
+                || settings.getSkipQuotas()
+                || settings.getSkipOffsets()) {
+            throw new LinkException(
+                    "A standby copies everything, so --standby excludes --topics and --skip.");
+        }
+    }
+
+    /// Runs in the standby.
+    ///
+    /// @param standby how the primary connects to this cluster
+    void create(CreateLink.Builder create, LinkSettings standby, boolean isDryRun)
+            throws LinkException {
+        var existing = link.link();
+        var known = existing == null ? Pair.getDefaultInstance() : existing.getPair();
+        link.validate(LinkChange.newBuilder().setCreate(create.setPair(known)));
+        var join =
+                JoinRequest.newBuilder()
+                        .setBootstrapServers(standby.getBootstrapServers())
+                        .putAllClientConfig(standby.getClientConfigMap())
+                        .setThrottleBytes(create.getSettings().getThrottleBytes())
+                        .setDryRun(isDryRun);
+        var request =
+                PeerRequest.newBuilder()
+                        .setClusterId(link.image().clusterId())
+                        .setState(known.getOwn())
+                        .setJoin(join);
+        PairState primary;
+        try (var peer = new PeerClient(new SourceConfig(link.name(), create.getSettings()))) {
+            primary =
+                    peer.send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request))
+                            .getPeer()
+                            .getState();
+        }
+        if (!isDryRun) {
+            create.setPair(
+                    Pair.newBuilder()
+                            .setOwn(primary.toBuilder().setRole(PairRole.STANDBY))
+                            .setPeer(primary)
+                            .setSinceMs(link.clock().wallMs()));
+            link.apply(LinkChange.newBuilder().setCreate(create));
+        }
+    }
+
+    /// Runs in the primary. If only the standby still has the pair, that one continues.
+    PeerResponse.Builder join(PeerRequest request) throws LinkException {
+        if (request.getClusterId().equals(link.image().clusterId())) {
+            throw new LinkException(
+                    "Both addresses belong to the cluster %s, but a standby needs a cluster ID of its own."
+                            .formatted(request.getClusterId()));
+        }
+        LinkOperations.checkName(link.name());
+        var join = request.getJoin();
+        var existing = link.link();
+        var state = existing != null ? existing.getPair().getOwn() : request.getState();
+        var own = state.toBuilder().setRole(PairRole.PRIMARY);
+        if (own.getPairId().isEmpty()) {
+            own.setPairId(Uuid.randomUuid().toString());
+        }
+        var settings =
+                LinkSettings.newBuilder()
+                        .setBootstrapServers(join.getBootstrapServers())
+                        .putAllClientConfig(join.getClientConfigMap())
+                        .setThrottleBytes(join.getThrottleBytes())
+                        .setTopics(ALL_TOPICS);
+        var create =
+                LinkChange.newBuilder()
+                        .setCreate(
+                                CreateLink.newBuilder()
+                                        .setSettings(settings)
+                                        .setSourceClusterId(request.getClusterId())
+                                        .setPair(
+                                                Pair.newBuilder()
+                                                        .setOwn(own)
+                                                        .setSinceMs(link.clock().wallMs())));
+        if (join.getDryRun()) {
+            link.validate(create);
+        } else {
+            link.apply(create);
+        }
+        return PeerResponse.newBuilder();
+    }
+}

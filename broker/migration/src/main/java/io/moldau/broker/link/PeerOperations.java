@@ -1,0 +1,44 @@
+package io.moldau.broker.link;
+
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.proto.link.LinkResponse;
+import io.moldau.proto.link.PeerRequest;
+import io.moldau.proto.link.PeerResponse;
+import org.jspecify.annotations.NullMarked;
+
+/// The requests of the other cluster of a pair. They block.
+@NullMarked
+record PeerOperations(LinkContext link) {
+    LinkResponse.Builder handle(PeerRequest request) throws LinkException {
+        if (!request.hasJoin()) {
+            checkSender(request);
+            link.observe(request.getState());
+        }
+        var response = dispatch(request);
+        var current = link.link();
+        if (current != null) {
+            response.setState(current.getPair().getOwn());
+        }
+        return LinkResponse.newBuilder().setPeer(response);
+    }
+
+    private PeerResponse.Builder dispatch(PeerRequest request) throws LinkException {
+        return switch (request.getKindCase()) {
+            case JOIN -> new PairSetup(link).join(request);
+            case KIND_NOT_SET -> PeerResponse.newBuilder();
+        };
+    }
+
+    private void checkSender(PeerRequest request) throws LinkException {
+        var current = link.link();
+        if (current == null
+                || !current.hasPair()
+                || !current.getSourceClusterId().equals(request.getClusterId())
+                || !current.getPair().getOwn().getPairId().equals(request.getState().getPairId())) {
+            throw new LinkException(
+                    "the cluster %s is not part of this pair. Its link %s was deleted or never created, or the address belongs to another cluster"
+                            .formatted(link.image().clusterId(), link.name()));
+        }
+    }
+}

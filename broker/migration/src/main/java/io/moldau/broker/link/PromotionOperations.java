@@ -1,0 +1,30 @@
+package io.moldau.broker.link;
+
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.LinkResponse;
+import io.moldau.proto.link.PairChange;
+import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.PromoteRequest;
+import org.jspecify.annotations.NullMarked;
+
+/// Begins the forced promotion of a pair's cluster. The controller completes it.
+@NullMarked
+record PromotionOperations(LinkContext link) {
+    LinkResponse.Builder promote(Link current, PromoteRequest request) throws LinkException {
+        if (!request.getForce() || !request.getTopics().isEmpty()) {
+            throw new LinkException(
+                    "The clusters of a pair change their roles only for all topics. Run 'moldau link switchover %1$s', or 'moldau link promote %1$s --force' if the primary is lost."
+                            .formatted(link.name()));
+        }
+        if (!Pairs.is(current, PairRole.PRIMARY) && !Pairs.is(current, PairRole.PROMOTING)) {
+            link.apply(
+                    current,
+                    PairChange.newBuilder()
+                            .setBeginPromotion(PairChange.Step.getDefaultInstance()));
+        }
+        return LinkResponse.newBuilder();
+    }
+}

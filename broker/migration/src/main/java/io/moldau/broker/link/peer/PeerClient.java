@@ -1,0 +1,126 @@
+package io.moldau.broker.link.peer;
+
+import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.proto.link.LinkRequest;
+import io.moldau.proto.link.LinkResponse;
+import io.moldau.proto.link.PeerRequest;
+import io.moldau.proto.link.PeerResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.message.EnvelopeRequestData;
+import org.apache.kafka.common.message.EnvelopeResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Sends link requests to another Moldau cluster, one at a time. It connects on the first one.
+/// Thread-safe.
+@NullMarked
+public final class PeerClient implements AutoCloseable {
+    private final SourceConfig config;
+    private final ReentrantLock lock = new ReentrantLock();
+    private volatile @Nullable ClusterClient client;
+    private volatile boolean closed;
+
+    public PeerClient(SourceConfig config) {
+        this.config = config;
+    }
+
+    public SourceConfig config() {
+        return config;
+    }
+
+    /// Sends a request of the pair. Each cluster then knows the state of the other, so the role of
+    /// this one may have changed.
+    public PeerResponse call(LinkContext link, PeerRequest.Builder request) throws LinkException {
+        var response = ask(link, request);
+        link.observe(response.getState());
+        return response;
+    }
+
+    /// Like [#call], but the caller must [observe][LinkContext#observe] the peer's state.
+    public PeerResponse ask(LinkContext link, PeerRequest.Builder request) throws LinkException {
+        request.setClusterId(link.image().clusterId())
+                .setState(link.requireLink().getPair().getOwn());
+        return send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request)).getPeer();
+    }
+
+    /// Sends a request once, to any node.
+    public LinkResponse send(LinkRequest.Builder request) throws LinkException {
+        lock.lock();
+        try {
+            var response = exchange(request.build());
+            if (response.getError().isEmpty()) {
+                return response;
+            }
+            var message = "the other cluster has responded: " + response.getError();
+            throw response.getRetriable()
+                    ? LinkException.retriable(message)
+                    : new LinkException(message);
+        } catch (IOException e) {
+            throw LinkException.retriable("cannot reach the other cluster: " + config.describe(e));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private LinkResponse exchange(LinkRequest request) throws IOException, LinkException {
+        var cluster = connect();
+        var broker = cluster.anyBroker();
+        var levels = cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME);
+        if (levels == null || !FeatureLevel.STANDBY_PAIRS.isIn(levels.maxVersion())) {
+            throw new LinkException(
+                    "both clusters of a pair must run Moldau 0.6.0 or later, but %s does not"
+                            .formatted(broker));
+        }
+        var envelope =
+                (EnvelopeResponseData)
+                        cluster.sendUnadvertised(
+                                broker,
+                                new EnvelopeRequestData()
+                                        .setRequestData(ByteBuffer.wrap(request.toByteArray())));
+        return switch (Errors.forCode(envelope.errorCode())) {
+            case NONE -> LinkResponse.parseFrom(envelope.responseData());
+            case CLUSTER_AUTHORIZATION_FAILED ->
+                    throw new LinkException(
+                            "the link's user needs the operations ClusterAction and Alter on the other cluster");
+            default -> throw new IOException(ClusterClient.describe(envelope.errorCode()));
+        };
+    }
+
+    private ClusterClient connect() throws IOException {
+        var cluster = client;
+        if (cluster == null && !closed) {
+            cluster = config.newClient();
+            client = cluster;
+        }
+        if (cluster == null || closed) {
+            throw new IOException("the connection is closed");
+        }
+        return cluster;
+    }
+
+    /// Makes the request in flight fail.
+    @Override
+    public void close() {
+        closed = true;
+        var cluster = client;
+        if (cluster != null) {
+            cluster.abort();
+        }
+        lock.lock();
+        try {
+            if (client != null) {
+                client.close();
+                client = null;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+}

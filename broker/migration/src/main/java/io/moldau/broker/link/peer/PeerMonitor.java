@@ -1,0 +1,100 @@
+package io.moldau.broker.link.peer;
+
+import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.Signal;
+import io.moldau.env.Tasks;
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.PairState;
+import io.moldau.proto.link.PeerRequest;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Exchanges the state of a pair with the other cluster. Every node does so, because it must learn
+/// of a promotion even while its own quorum is unavailable.
+@NullMarked
+public final class PeerMonitor implements Runnable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(PeerMonitor.class);
+    private static final long INTERVAL_MS = 1_000;
+
+    /// @param timeMs the wall-clock time of the latest response; 0 if this process has had none
+    /// @param problem why the latest exchange has failed; empty if it has not
+    public record Contact(long timeMs, String problem) {}
+
+    private final LinkContext link;
+    private final Signal signal = new Signal();
+    private volatile @Nullable PeerClient client;
+    private volatile PairState announced = PairState.getDefaultInstance();
+    private volatile Contact contact = new Contact(0, "");
+
+    public PeerMonitor(LinkContext link) {
+        this.link = link;
+    }
+
+    @Override
+    public void run() {
+        while (!signal.isStopped()) {
+            var current = link.link();
+            if (current != null && current.hasPair()) {
+                Tasks.runSafely(() -> exchange(current), LOGGER, "peer monitor failed");
+            }
+            signal.await(INTERVAL_MS);
+        }
+        disconnect();
+    }
+
+    private void exchange(Link current) {
+        announced = current.getPair().getOwn();
+        try {
+            connect(current).call(link, PeerRequest.newBuilder());
+            contact = new Contact(link.clock().wallMs(), "");
+        } catch (LinkException e) {
+            var problem = String.valueOf(e.getMessage());
+            if (contact.problem().isEmpty() && !signal.isStopped()) {
+                LOGGER.atWarn()
+                        .addKeyValue("link", link.name())
+                        .addKeyValue("reason", problem)
+                        .log("no contact with the other cluster of the pair; retrying");
+            }
+            contact = new Contact(contact.timeMs(), problem);
+        }
+    }
+
+    private PeerClient connect(Link current) {
+        var peer = client;
+        if (peer == null || !peer.config().settings().equals(current.getSettings())) {
+            disconnect();
+            peer = new PeerClient(new SourceConfig(link.name(), current.getSettings()));
+            client = peer;
+        }
+        return peer;
+    }
+
+    private void disconnect() {
+        var peer = client;
+        if (peer != null) {
+            peer.close();
+        }
+    }
+
+    /// Thread-safe.
+    public Contact contact() {
+        return contact;
+    }
+
+    /// Tells the peer at once if the role has changed. Thread-safe.
+    public void onChanged(Link current) {
+        if (!current.getPair().getOwn().equals(announced)) {
+            signal.wake();
+        }
+    }
+
+    /// Makes [#run()] return soon. Thread-safe.
+    public void stop() {
+        signal.stop();
+        disconnect();
+    }
+}

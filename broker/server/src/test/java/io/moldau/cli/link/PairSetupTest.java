@@ -1,0 +1,47 @@
+package io.moldau.cli.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.proto.link.PairRole;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PairSetupTest {
+    private LinkNode primary;
+    private LinkNode standby;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        primary = new LinkNode(directory.resolve("primary"));
+        standby = new LinkNode(directory.resolve("standby"));
+        primary.createTopic("orders", Map.of());
+        primary.produce("orders", "a");
+    }
+
+    @AfterEach
+    void stop() {
+        standby.close();
+        primary.close();
+    }
+
+    @Test
+    void existingLinkBecomesAPairWithoutCopyingAgain() {
+        standby.run("link create dr --from " + primary.address());
+        standby.awaitRecords("orders", "0=a");
+        var topicId = standby.image().topic("orders").id();
+
+        standby.standByFor(primary);
+        standby.standByFor(primary);
+
+        primary.awaitRole(PairRole.PRIMARY);
+        standby.awaitRole(PairRole.STANDBY);
+        assertThat(standby.image().topic("orders").id()).isEqualTo(topicId);
+        standby.run("link promote dr --force");
+        standby.awaitRole(PairRole.PRIMARY);
+        primary.awaitRole(PairRole.FENCED);
+    }
+}

@@ -1,0 +1,71 @@
+package io.moldau.metadata.link;
+
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.Pair;
+import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.PairState;
+import org.jspecify.annotations.NullMarked;
+
+/// What the state of a pair allows; see `pair.proto`.
+@NullMarked
+public final class Pairs {
+    private Pairs() {}
+
+    /// Returns true if the link is part of a pair in which this cluster has the role.
+    public static boolean is(Link link, PairRole role) {
+        return link.hasPair() && link.getPair().getOwn().getRole() == role;
+    }
+
+    public static boolean acceptsWrites(Pair pair) {
+        return pair.getOwn().getRole() == PairRole.PRIMARY && !pair.getHandover().getFrozen();
+    }
+
+    /// Returns true if the link may copy from its source. A standby copies only after its peer has
+    /// been the primary of the same epoch, because until then the peer can be promoted by force.
+    public static boolean mayCopy(Link link) {
+        var pair = link.getPair();
+        return !link.hasPair()
+                || (pair.getOwn().getRole() == PairRole.STANDBY
+                        && pair.getPeer().getRole() == PairRole.PRIMARY
+                        && pair.getPeer().getEpoch() == pair.getOwn().getEpoch());
+    }
+
+    /// Returns true if `peer` is a later state than the one that `pair` knows. Messages can
+    /// overtake each other, but a cluster passes through the roles of an epoch in one order.
+    public static boolean isNews(Pair pair, PairState peer) {
+        var known = pair.getPeer();
+        return !pair.hasPeer()
+                || peer.getEpoch() > known.getEpoch()
+                || (peer.getEpoch() == known.getEpoch()
+                        && positionOf(peer.getRole()) > positionOf(known.getRole()));
+    }
+
+    private static int positionOf(PairRole role) {
+        return switch (role) {
+            case PROMOTING, UNRECOGNIZED -> 0;
+            case PRIMARY -> 1;
+            case FENCED -> 2;
+            case REJOINING -> 3;
+            case STANDBY -> 4;
+        };
+    }
+
+    /// Returns true if the peer has given up its role in a switchover to this cluster.
+    public static boolean isHandedOver(PairState own, PairState peer) {
+        return own.getRole() == PairRole.STANDBY
+                && peer.getRole() == PairRole.STANDBY
+                && peer.getEpoch() == own.getEpoch() + 1;
+    }
+
+    /// Returns true if the peer's state ends this cluster's role. Two primaries have the same epoch
+    /// only after one has lost metadata.
+    public static boolean isFencedBy(PairState own, PairState peer) {
+        return peer.getEpoch() > own.getEpoch()
+                ? !isHandedOver(own, peer)
+                : peer.getEpoch() == own.getEpoch() && claimsWrites(own) && claimsWrites(peer);
+    }
+
+    private static boolean claimsWrites(PairState state) {
+        return state.getRole() == PairRole.PRIMARY || state.getRole() == PairRole.PROMOTING;
+    }
+}

@@ -1,0 +1,96 @@
+package io.moldau.metadata.link.command;
+
+import static io.moldau.metadata.link.command.LinkDecisions.invalid;
+import static io.moldau.metadata.link.command.LinkDecisions.put;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.Outcome;
+import io.moldau.metadata.TopicImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.proto.link.CreateLink;
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.PairRole;
+import java.util.Comparator;
+import java.util.Objects;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.NullMarked;
+
+/// Stores a new pair in one of its clusters. A repeated command replaces only the settings.
+@NullMarked
+record PairCreation(String name, CreateLink command, ClusterImage image) {
+    Decision decide() {
+        var other =
+                image.links().links().values().stream()
+                        .filter(link -> !isSame(link))
+                        .map(Link::getName)
+                        .min(Comparator.naturalOrder());
+        if (other.isPresent()) {
+            return invalid(
+                    image,
+                    "The cluster has the link %s, but a primary or standby can have no other link: finish or delete it first."
+                            .formatted(other.get()));
+        }
+        var existing = image.links().link(name);
+        if (existing != null && existing.hasPair()) {
+            return put(existing.toBuilder().setSettings(command.getSettings()), image);
+        }
+        return role() == PairRole.PRIMARY ? createPrimary() : createStandby();
+    }
+
+    private PairRole role() {
+        return command.getPair().getOwn().getRole();
+    }
+
+    private boolean isSame(Link link) {
+        return link.getName().equals(name)
+                && link.getSourceClusterId().equals(command.getSourceClusterId())
+                && (link.hasPair()
+                        ? Pairs.is(link, role()) && isSamePair(link)
+                        : role() == PairRole.STANDBY && !link.hasCutover());
+    }
+
+    private boolean isSamePair(Link link) {
+        return link.getPair().getOwn().getPairId().equals(command.getPair().getOwn().getPairId());
+    }
+
+    /// The primary keeps its producer IDs and schema IDs, and the standby takes others.
+    private Decision createPrimary() {
+        return put(
+                Link.newBuilder()
+                        .setName(name)
+                        .setSettings(command.getSettings())
+                        .setSourceClusterId(command.getSourceClusterId())
+                        .setPromoted(true)
+                        .setPair(command.getPair()),
+                image);
+    }
+
+    private Decision createStandby() {
+        var own =
+                image.topics().stream()
+                        .map(TopicImage::name)
+                        .filter(topic -> !Topic.isInternal(topic) && !image.links().isCopy(topic))
+                        .min(Comparator.naturalOrder());
+        if (own.isPresent()) {
+            return invalid(
+                    image,
+                    "A standby has only the topics of its primary, but this cluster has topics of its own, such as %s. Delete them, or use an empty cluster."
+                            .formatted(own.get()));
+        }
+        var linked =
+                image.links().link(name) == null
+                        ? LinkDecisions.create(name, command, image)
+                        : Decision.done(image);
+        if (linked.outcome() instanceof Outcome.Rejected) {
+            return linked;
+        }
+        var link = Objects.requireNonNull(linked.image().links().link(name));
+        return put(
+                link.toBuilder()
+                        .setSettings(command.getSettings())
+                        .setPromoted(false)
+                        .setPair(command.getPair()),
+                linked.image());
+    }
+}

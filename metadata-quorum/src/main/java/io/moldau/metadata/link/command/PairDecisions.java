@@ -1,0 +1,158 @@
+package io.moldau.metadata.link.command;
+
+import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.link.command.LinkDecisions.invalid;
+import static io.moldau.metadata.link.command.LinkDecisions.put;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.proto.link.Handover;
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.PairChange;
+import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.PairState;
+import org.jspecify.annotations.NullMarked;
+
+/// Changes the role of a cluster in its pair. No command changes both clusters, so each step is
+/// safe alone and can be repeated; docs/internals/standby.md has the reasons.
+@NullMarked
+record PairDecisions(Link link, PairChange change, ClusterImage image) {
+    private static final int SWITCHOVER_EPOCHS = 1;
+    private static final int PROMOTION_EPOCHS = 2;
+
+    Decision decide() {
+        if (!link.hasPair()) {
+            return invalid(image, "The link %s is not part of a pair.".formatted(link.getName()));
+        }
+        if (!change.hasObserve() && change.getEpoch() != own().getEpoch()) {
+            return stale();
+        }
+        return switch (change.getKindCase()) {
+            case OBSERVE -> observe(change.getObserve());
+            case BEGIN_HANDOVER -> beginHandover(change.getBeginHandover());
+            case FREEZE -> freeze(change.getFreeze());
+            case CANCEL_HANDOVER -> cancelHandover(change.getCancelHandover());
+            case HAND_OVER -> handOver(change.getHandOver());
+            case BEGIN_PROMOTION -> beginPromotion();
+            case END_PROMOTION -> endPromotion();
+            case BEGIN_FAILBACK -> beginFailback();
+            case END_FAILBACK -> endFailback();
+            case ADOPT_TOPICS -> PairTopics.adopt(link, change.getAdoptTopics(), image);
+            case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
+        };
+    }
+
+    private Decision observe(PairState peer) {
+        if (!peer.getPairId().equals(own().getPairId())) {
+            return invalid(image, "The other cluster belongs to another pair.");
+        }
+        if (!Pairs.isNews(link.getPair(), peer)) {
+            return done(image);
+        }
+        var informed = link.toBuilder();
+        informed.getPairBuilder().setPeer(peer);
+        if (Pairs.isHandedOver(own(), peer)) {
+            return PairTopics.open(inRole(informed, PairRole.PRIMARY, peer.getEpoch()), image);
+        }
+        return Pairs.isFencedBy(own(), peer)
+                ? put(inRole(informed, PairRole.FENCED, peer.getEpoch()), image)
+                : put(informed, image);
+    }
+
+    private Decision beginHandover(Handover handover) {
+        if (isInHandover(handover.getId())) {
+            return done(image);
+        }
+        if (!is(PairRole.PRIMARY) || handover.getId() <= link.getPair().getLastHandoverId()) {
+            return ended();
+        }
+        var begun = link.toBuilder();
+        begun.getPairBuilder().setHandover(handover).setLastHandoverId(handover.getId());
+        return put(begun, image);
+    }
+
+    private Decision freeze(int id) {
+        if (!isInHandover(id)) {
+            return ended();
+        }
+        var frozen = link.toBuilder();
+        frozen.getPairBuilder().getHandoverBuilder().setFrozen(true);
+        return put(frozen, image);
+    }
+
+    /// Also rejects a `begin_handover` with this ID that arrives later.
+    private Decision cancelHandover(int id) {
+        var resumed = link.toBuilder();
+        var pair = resumed.getPairBuilder();
+        pair.setLastHandoverId(Math.max(id, pair.getLastHandoverId()));
+        if (pair.getHandover().getId() <= id) {
+            pair.clearHandover();
+        }
+        return put(resumed, image);
+    }
+
+    /// This command decides the switchover. The peer becomes the primary when it learns of it.
+    private Decision handOver(int id) {
+        if (!isInHandover(id) || !link.getPair().getHandover().getFrozen()) {
+            return ended();
+        }
+        long epoch = own().getEpoch() + SWITCHOVER_EPOCHS;
+        return PairTopics.close(inRole(link.toBuilder(), PairRole.STANDBY, epoch), image);
+    }
+
+    private Decision beginPromotion() {
+        if (!is(PairRole.STANDBY) && !is(PairRole.FENCED)) {
+            return stale();
+        }
+        long epoch = own().getEpoch() + PROMOTION_EPOCHS;
+        return PairTopics.stopCopying(inRole(link.toBuilder(), PairRole.PROMOTING, epoch), image);
+    }
+
+    private Decision endPromotion() {
+        return is(PairRole.PROMOTING) ? PairTopics.open(inRole(PairRole.PRIMARY), image) : stale();
+    }
+
+    private Decision beginFailback() {
+        return is(PairRole.FENCED) ? PairTopics.close(inRole(PairRole.REJOINING), image) : stale();
+    }
+
+    private Decision endFailback() {
+        return is(PairRole.REJOINING) ? put(inRole(PairRole.STANDBY), image) : stale();
+    }
+
+    private Link.Builder inRole(PairRole role) {
+        return inRole(link.toBuilder(), role, own().getEpoch());
+    }
+
+    /// The new cutover ID rejects the commands that the controller has derived in the former role.
+    private Link.Builder inRole(Link.Builder changed, PairRole role, long epoch) {
+        changed.clearCutover().clearReport().setCutoverId(link.getCutoverId() + 1);
+        changed.getPairBuilder()
+                .setOwn(own().toBuilder().setRole(role).setEpoch(epoch))
+                .setSinceMs(change.getTimeMs())
+                .clearHandover()
+                .clearLastHandoverId();
+        return changed;
+    }
+
+    private PairState own() {
+        return link.getPair().getOwn();
+    }
+
+    private boolean is(PairRole role) {
+        return Pairs.is(link, role);
+    }
+
+    private boolean isInHandover(int id) {
+        return link.getPair().hasHandover() && link.getPair().getHandover().getId() == id;
+    }
+
+    private Decision stale() {
+        return invalid(image, "The role of the cluster has changed.");
+    }
+
+    private Decision ended() {
+        return invalid(image, "The switchover has ended.");
+    }
+}

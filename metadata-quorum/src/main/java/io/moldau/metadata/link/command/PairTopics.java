@@ -1,0 +1,74 @@
+package io.moldau.metadata.link.command;
+
+import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.link.command.LinkDecisions.put;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.link.Links;
+import io.moldau.proto.link.AdoptTopics;
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.LinkedTopic.State;
+import java.util.List;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.NullMarked;
+
+/// Changes all topics of a cluster together with its role in a pair.
+@NullMarked
+final class PairTopics {
+    private PairTopics() {}
+
+    /// Opens the copies for writes.
+    static Decision open(Link.Builder link, ClusterImage image) {
+        return LinkDecisions.promote(link, copiesOf(link, image), true, image);
+    }
+
+    /// Starts a new leader epoch, so that no batch that is being copied is appended later.
+    static Decision stopCopying(Link.Builder link, ClusterImage image) {
+        var edit = new ImageEdit(image);
+        copiesOf(link, image).forEach(topic -> LinkedTopicDecisions.startEpoch(topic, image, edit));
+        return done(edit.links(image.links().with(link.build())).build());
+    }
+
+    /// Makes every topic a copy. One that was created in this cluster has no source until it is
+    /// adopted.
+    static Decision close(Link.Builder link, ClusterImage image) {
+        var before = image.links();
+        var links =
+                new Links(before.links(), Links.EMPTY.topics(), before.earlyProducerIdEnd())
+                        .with(link.setPromoted(false).setPaused(false).build());
+        for (var topic : image.topics()) {
+            if (!Topic.isInternal(topic.name())) {
+                var earlier = before.topic(topic.name());
+                links =
+                        links.with(
+                                LinkedTopic.newBuilder()
+                                        .setName(topic.name())
+                                        .setLink(link.getName())
+                                        .setTopicId(topic.id().toString())
+                                        .setSourceTopicId(
+                                                earlier == null ? "" : earlier.getSourceTopicId())
+                                        .setState(State.COPYING)
+                                        .build());
+            }
+        }
+        return put(links, image);
+    }
+
+    static Decision adopt(Link link, AdoptTopics command, ClusterImage image) {
+        var links = image.links();
+        for (var entry : command.getSourceTopicIdsMap().entrySet()) {
+            var topic = LinkedTopicDecisions.find(entry.getKey(), image);
+            if (topic != null && Links.isCopy(topic) && topic.getLink().equals(link.getName())) {
+                links = links.with(topic.toBuilder().setSourceTopicId(entry.getValue()).build());
+            }
+        }
+        return put(links, image);
+    }
+
+    private static List<LinkedTopic> copiesOf(Link.Builder link, ClusterImage image) {
+        return image.links().topicsOf(link.getName()).stream().filter(Links::isCopy).toList();
+    }
+}
