@@ -204,6 +204,9 @@ record LinkOperations(LinkContext link) {
         awaitFenceWrites();
         var current = link.requireLink();
         var response = LinkResponse.newBuilder();
+        if (current.hasPair()) {
+            response.addNotices(new PairSetup(link).leave(current, request.getDeleteTopics()));
+        }
         var fenced = link.topicNames(LinkedTopic::getFenced);
         var reversed = link.topicNames(Links::isReversed);
         var failed = link.topicNames(topic -> Links.isCopy(topic) && !topic.getFailure().isEmpty());
@@ -213,7 +216,7 @@ record LinkOperations(LinkContext link) {
                             .formatted(summary(failed)));
         }
         boolean hasDeletedCopies = false;
-        if (request.getDeleteTopics() && !current.hasCutover()) {
+        if (request.getDeleteTopics() && !current.hasCutover() && !link.requireLink().hasPair()) {
             // Paused, the link does not create them again.
             link.apply(LinkChange.newBuilder().setAlter(AlterLink.newBuilder().setPaused(true)));
             for (var topic : link.topics()) {

@@ -4,12 +4,15 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.JoinRequest;
+import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkSettings;
 import io.moldau.proto.link.Pair;
+import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PairState;
 import io.moldau.proto.link.PeerRequest;
@@ -17,8 +20,8 @@ import io.moldau.proto.link.PeerResponse;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 
-/// Creates a pair. The primary stores it first, and a repeated command completes an interrupted
-/// one.
+/// Creates and ends a pair. The primary stores it first, and a repeated command completes an
+/// interrupted one.
 @NullMarked
 record PairSetup(LinkContext link) {
     private static final String ALL_TOPICS = ".*";
@@ -69,6 +72,26 @@ record PairSetup(LinkContext link) {
         }
     }
 
+    /// Prepares the deletion of the link in this cluster, and returns what remains to be done.
+    String leave(Link current, boolean deletesTopics) throws LinkException {
+        var name = link.name();
+        var pair = current.getPair();
+        if (Pairs.is(current, PairRole.STANDBY)) {
+            if (!deletesTopics) {
+                throw new LinkException(
+                        "A standby has only copies. Delete them too with --delete-topics. To keep them as an independent cluster, delete the link in the primary, and then run 'moldau link promote %1$s --force' and 'moldau link delete %1$s' here."
+                                .formatted(name));
+            }
+            link.apply(
+                    current,
+                    PairChange.newBuilder().setLeave(PairChange.Step.getDefaultInstance()));
+            return "The copied users, ACLs, quotas and schemas stay. The primary reports a missing standby until it gets a new one, or its link is deleted too.";
+        }
+        return pair.getPeer().getEpoch() < pair.getOwn().getEpoch()
+                ? "The former primary has not learned of the promotion, and can no longer be fenced. If it runs again, keep clients away from it."
+                : "The other cluster keeps its link and rejects writes. Delete the link there too.";
+    }
+
     /// Runs in the primary. If only the standby still has the pair, that one continues.
     PeerResponse.Builder join(PeerRequest request) throws LinkException {
         if (request.getClusterId().equals(link.image().clusterId())) {
@@ -84,6 +107,13 @@ record PairSetup(LinkContext link) {
         if (own.getPairId().isEmpty()) {
             own.setPairId(Uuid.randomUuid().toString());
         }
+        var pair = Pair.newBuilder().setOwn(own).setSinceMs(link.clock().wallMs());
+        if (!request.getState().getPairId().isEmpty()) {
+            pair.setPeer(request.getState());
+        }
+        if (existing != null && !existing.getSourceClusterId().equals(request.getClusterId())) {
+            checkLost(existing);
+        }
         var settings =
                 LinkSettings.newBuilder()
                         .setBootstrapServers(join.getBootstrapServers())
@@ -96,15 +126,25 @@ record PairSetup(LinkContext link) {
                                 CreateLink.newBuilder()
                                         .setSettings(settings)
                                         .setSourceClusterId(request.getClusterId())
-                                        .setPair(
-                                                Pair.newBuilder()
-                                                        .setOwn(own)
-                                                        .setSinceMs(link.clock().wallMs())));
+                                        .setPair(pair));
         if (join.getDryRun()) {
             link.validate(create);
         } else {
             link.apply(create);
         }
         return PeerResponse.newBuilder();
+    }
+
+    /// A new standby replaces only one that does not respond.
+    private void checkLost(Link existing) throws LinkException {
+        var config = new SourceConfig(link.name(), existing.getSettings());
+        try (var peer = new PeerClient(config)) {
+            peer.call(link, PeerRequest.newBuilder());
+        } catch (LinkException _) {
+            return;
+        }
+        throw new LinkException(
+                "The primary already has a standby at %s, and can have only one. Delete the link there first."
+                        .formatted(existing.getSettings().getBootstrapServers()));
     }
 }

@@ -2,7 +2,9 @@ package io.moldau.broker.link;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkResponse;
+import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.PeerResponse;
 import org.jspecify.annotations.NullMarked;
@@ -11,6 +13,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record PeerOperations(LinkContext link) {
     LinkResponse.Builder handle(PeerRequest request) throws LinkException {
+        var before = link.link();
+        if (before != null && isReplacedPrimary(before, request)) {
+            return LinkResponse.newBuilder()
+                    .setPeer(PeerResponse.newBuilder().setState(before.getPair().getOwn()));
+        }
         if (!request.hasJoin()) {
             checkSender(request);
             link.observe(request.getState());
@@ -30,6 +37,16 @@ record PeerOperations(LinkContext link) {
         };
     }
 
+    /// A former primary that another cluster has replaced learns only that it is fenced.
+    private static boolean isReplacedPrimary(Link current, PeerRequest request) {
+        var own = current.getPair().getOwn();
+        return request.getKindCase() == PeerRequest.KindCase.KIND_NOT_SET
+                && !current.getSourceClusterId().equals(request.getClusterId())
+                && own.getPairId().equals(request.getState().getPairId())
+                && own.getEpoch() > request.getState().getEpoch()
+                && request.getState().getRole() == PairRole.PRIMARY;
+    }
+
     private void checkSender(PeerRequest request) throws LinkException {
         var current = link.link();
         if (current == null
@@ -37,7 +54,7 @@ record PeerOperations(LinkContext link) {
                 || !current.getSourceClusterId().equals(request.getClusterId())
                 || !current.getPair().getOwn().getPairId().equals(request.getState().getPairId())) {
             throw new LinkException(
-                    "the cluster %s is not part of this pair. Its link %s was deleted or never created, or the address belongs to another cluster"
+                    "the cluster %s is not part of this pair. Its link %s was deleted, or has another standby, or the address belongs to another cluster"
                             .formatted(link.image().clusterId(), link.name()));
         }
     }

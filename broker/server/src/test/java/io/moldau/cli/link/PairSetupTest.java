@@ -43,5 +43,24 @@ class PairSetupTest {
         standby.run("link promote dr --force");
         standby.awaitRole(PairRole.PRIMARY);
         primary.awaitRole(PairRole.FENCED);
+        assertThat(primary.failure("link delete dr --delete-topics")).contains("not the primary");
+        assertThat(primary.read("orders")).containsExactly("0=a");
+    }
+
+    @Test
+    void newStandbyReplacesOnlyOneThatHasLeft(@TempDir Path directory) throws Exception {
+        standby.standByFor(primary);
+        try (var other = new LinkNode(directory)) {
+            var create = "link create dr --standby --from " + primary.address();
+            assertThat(other.failure(create)).contains("already has a standby");
+            assertThat(standby.failure("link delete dr")).contains("--delete-topics");
+
+            standby.run("link delete dr --delete-topics");
+            other.standByFor(primary);
+
+            assertThat(other.read("orders")).containsExactly("0=a");
+            standby.createTopic("orders", Map.of());
+            assertThat(standby.failure(create)).contains("orders");
+        }
     }
 }

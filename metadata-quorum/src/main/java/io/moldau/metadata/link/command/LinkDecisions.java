@@ -10,6 +10,7 @@ import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.FeatureDecisions;
 import io.moldau.metadata.decision.SchemaIdDecisions;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.Cutover;
@@ -19,6 +20,7 @@ import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
+import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.TrackCopies;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -133,6 +135,9 @@ public final class LinkDecisions {
     }
 
     private static Decision alter(Link link, AlterLink command, ClusterImage image) {
+        if (command.getPaused() && link.hasPair() && !Pairs.is(link, PairRole.STANDBY)) {
+            return invalid(image, "Only a standby copies, so only there can a pair be paused.");
+        }
         var altered = link.toBuilder().setPaused(command.getPaused());
         var settings = altered.getSettingsBuilder();
         var connection = command.getConnection();
@@ -171,6 +176,12 @@ public final class LinkDecisions {
     private static Decision delete(Link link, ClusterImage image) {
         if (link.hasCutover()) {
             return cutoverInProgress(link, image);
+        }
+        if (link.hasPair() && (!Pairs.is(link, PairRole.PRIMARY) || link.getPair().hasHandover())) {
+            return invalid(
+                    image,
+                    "Without the link, this cluster would accept writes although it is not the primary, or is handing that role over. 'moldau link status %s' shows the next step."
+                            .formatted(link.getName()));
         }
         return image.links().topicsOf(link.getName()).stream().anyMatch(Links::isCopy)
                 ? invalid(

@@ -10,16 +10,25 @@ import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.Link;
+import io.moldau.proto.link.Pair;
 import io.moldau.proto.link.PairRole;
 import java.util.Comparator;
 import java.util.Objects;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.NullMarked;
 
-/// Stores a new pair in one of its clusters. A repeated command replaces only the settings.
+/// Stores a new pair in one of its clusters. A repeated command, which knows the peer's state,
+/// replaces only the settings.
 @NullMarked
 record PairCreation(String name, CreateLink command, ClusterImage image) {
     Decision decide() {
+        var existing = image.links().link(name);
+        if (existing != null && existing.hasPair() && !Pairs.is(existing, role())) {
+            return invalid(
+                    image,
+                    "The cluster is part of the pair %1$s in the role %2$s; 'moldau link status %1$s' shows the next step."
+                            .formatted(name, existing.getPair().getOwn().getRole()));
+        }
         var other =
                 image.links().links().values().stream()
                         .filter(link -> !isSame(link))
@@ -31,11 +40,12 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
                     "The cluster has the link %s, but a primary or standby can have no other link: finish or delete it first."
                             .formatted(other.get()));
         }
-        var existing = image.links().link(name);
         if (existing != null && existing.hasPair()) {
-            return put(existing.toBuilder().setSettings(command.getSettings()), image);
+            return command.getPair().hasPeer()
+                    ? put(existing.toBuilder().setSettings(command.getSettings()), image)
+                    : replaceStandby(existing);
         }
-        return role() == PairRole.PRIMARY ? createPrimary() : createStandby();
+        return role() == PairRole.PRIMARY ? put(newPrimary(), image) : createStandby();
     }
 
     private PairRole role() {
@@ -44,9 +54,10 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
 
     private boolean isSame(Link link) {
         return link.getName().equals(name)
-                && link.getSourceClusterId().equals(command.getSourceClusterId())
+                && (link.getSourceClusterId().equals(command.getSourceClusterId())
+                        || (role() == PairRole.PRIMARY && !command.getPair().hasPeer()))
                 && (link.hasPair()
-                        ? Pairs.is(link, role()) && isSamePair(link)
+                        ? isSamePair(link)
                         : role() == PairRole.STANDBY && !link.hasCutover());
     }
 
@@ -55,14 +66,30 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
     }
 
     /// The primary keeps its producer IDs and schema IDs, and the standby takes others.
-    private Decision createPrimary() {
+    private Link.Builder newPrimary() {
+        return Link.newBuilder()
+                .setName(name)
+                .setSettings(command.getSettings())
+                .setSourceClusterId(command.getSourceClusterId())
+                .setPromoted(true)
+                .setPair(command.getPair());
+    }
+
+    /// The pair keeps its ID and epoch, so that a former primary is still fenced when it returns.
+    private Decision replaceStandby(Link link) {
+        if (role() != PairRole.PRIMARY || link.getPair().hasHandover()) {
+            return invalid(image, "The role of the cluster is changing; repeat the command.");
+        }
+        var links = image.links().withoutLink(name);
         return put(
-                Link.newBuilder()
-                        .setName(name)
-                        .setSettings(command.getSettings())
-                        .setSourceClusterId(command.getSourceClusterId())
-                        .setPromoted(true)
-                        .setPair(command.getPair()),
+                links.with(
+                        newPrimary()
+                                .setCutoverId(link.getCutoverId() + 1)
+                                .setPair(
+                                        Pair.newBuilder()
+                                                .setOwn(link.getPair().getOwn())
+                                                .setSinceMs(link.getPair().getSinceMs()))
+                                .build()),
                 image);
     }
 

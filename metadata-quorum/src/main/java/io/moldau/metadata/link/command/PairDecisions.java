@@ -39,6 +39,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case BEGIN_FAILBACK -> beginFailback();
             case END_FAILBACK -> endFailback();
             case ADOPT_TOPICS -> PairTopics.adopt(link, change.getAdoptTopics(), image);
+            case LEAVE -> leave();
             case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }
@@ -102,7 +103,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
     }
 
     private Decision beginPromotion() {
-        if (!is(PairRole.STANDBY) && !is(PairRole.FENCED)) {
+        if (is(PairRole.PRIMARY) || is(PairRole.PROMOTING)) {
             return stale();
         }
         long epoch = own().getEpoch() + PROMOTION_EPOCHS;
@@ -119,6 +120,12 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
 
     private Decision endFailback() {
         return is(PairRole.REJOINING) ? put(inRole(PairRole.STANDBY), image) : stale();
+    }
+
+    private Decision leave() {
+        return is(PairRole.STANDBY) && !link.hasCutover()
+                ? put(inRole(PairRole.STANDBY).clearPair().setPaused(true), image)
+                : stale();
     }
 
     private Link.Builder inRole(PairRole role) {
