@@ -6,7 +6,6 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LocalGroups;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.source.SourceCluster;
-import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.link.Links;
@@ -16,12 +15,9 @@ import io.moldau.proto.link.EndCutover;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkReport;
-import io.moldau.proto.link.LinkedTopic;
-import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -197,27 +193,12 @@ public final class LinkController implements Runnable {
             SourceFence.removeObsolete(link, cluster);
             SourceFence.repair(link, cluster);
             if (hasWork(current)) {
-                if (current.hasPair()) {
-                    TopicAdoption.run(link, current, cluster.peer());
-                }
-                notices.addAll(topicSync.run(cluster, current).notices());
-                notices.addAll(AccessSync.run(link, cluster));
-                var copies = topicsIn(State.COPYING);
-                notices.addAll(
-                        new OffsetSync(link, cluster, copies, false)
-                                .copyFromSource(SourceGroups.read(link, cluster, copies, false)));
-                notices.addAll(
-                        new OffsetSync(link, cluster, topicsIn(State.REVERSING), false)
-                                .copyToSource());
+                new StateSync(link, topicSync).run(cluster, current, false, notices);
             }
         } catch (LinkException e) {
             report.setProblem(e.getMessage());
         }
         return report.addAllNotices(notices.stream().limit(NOTICES_MAX).toList()).build();
-    }
-
-    private List<LinkedTopic> topicsIn(State state) {
-        return link.topics().stream().filter(topic -> topic.getState() == state).toList();
     }
 
     private void continuePromotion(Link current) {

@@ -1,0 +1,43 @@
+package io.moldau.broker.link.sync;
+
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.source.SourceGroups;
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.LinkedTopic.State;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.NullMarked;
+
+/// Copies everything but the records once. The periodic synchronization and a switchover both use
+/// it, so neither can omit a kind of state.
+@NullMarked
+record StateSync(LinkContext link, TopicSync topicSync) {
+    /// @param skippedTopics the topics that are not up to date, with the reasons
+    /// @param groups the source's positions that were copied
+    record Result(SortedMap<String, String> skippedTopics, SourceGroups groups) {}
+
+    /// @param isFinal true if the source has stopped its writes, and all records are copied
+    /// @param notices receives what was left out, also if a later step fails
+    Result run(SourceCluster source, Link current, boolean isFinal, List<String> notices)
+            throws LinkException {
+        if (current.hasPair()) {
+            TopicAdoption.run(link, current, source.peer());
+        }
+        var topics = topicSync.run(source, current);
+        notices.addAll(topics.notices());
+        notices.addAll(AccessSync.run(link, source));
+        var copies = topicsIn(State.COPYING);
+        var groups = SourceGroups.read(link, source, copies, isFinal);
+        notices.addAll(new OffsetSync(link, source, copies, isFinal).copyFromSource(groups));
+        notices.addAll(
+                new OffsetSync(link, source, topicsIn(State.REVERSING), false).copyToSource());
+        return new Result(topics.skipped(), groups);
+    }
+
+    private List<LinkedTopic> topicsIn(State state) {
+        return link.topics().stream().filter(topic -> topic.getState() == state).toList();
+    }
+}
