@@ -23,14 +23,18 @@ import io.moldau.proto.link.PairChange.Step;
 import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PairState;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Two clusters that run the real decisions of a pair. Their logs are lists of numbers.
 ///
 /// A step is one command, write or copy, and keeps nothing in memory. Each command stays in flight
 /// for ever, so it can be lost, repeated or overtaken, as after a crash of its sender.
 final class PairModel {
+    private static final int FETCH_RECORDS = 4;
     private static final Step STEP = Step.getDefaultInstance();
 
     final Cluster first = new Cluster(PairRole.PRIMARY);
@@ -39,7 +43,8 @@ final class PairModel {
     int switchovers;
     int failbacks;
 
-    private final List<Command> inFlight = new ArrayList<>();
+    private final Set<Command> inFlight = new LinkedHashSet<>();
+    private Command lastSent;
     private final List<Integer> acknowledged = new ArrayList<>();
     private boolean wasForced;
 
@@ -107,37 +112,48 @@ final class PairModel {
         }
     }
 
-    /// Takes one step that the operator, a client, a controller or the network could take.
-    void step(Random random, boolean mayForce) {
+    /// What the operator, a client, a controller or the network can do.
+    enum Action {
+        WRITE,
+        COPY,
+        ANNOUNCE,
+        EXCHANGE,
+        BEGIN_SWITCHOVER,
+        CANCEL_HANDOVER,
+        CONTINUE,
+        REDELIVER,
+        FORCE
+    }
+
+    void step(Action action, Random random) {
         var cluster = random.nextBoolean() ? first : second;
-        int choice = random.nextInt(40);
-        int sent = inFlight.size();
-        if (choice < 4) {
-            write(cluster);
-        } else if (choice < 12) {
-            copy(cluster);
-        } else if (choice < 18) {
-            send(cluster, cluster.peer(), PairChange.newBuilder().setObserve(cluster.state()));
-        } else if (choice < 20) {
-            beginSwitchover(cluster);
-        } else if (choice < 21) {
-            cancelHandover(cluster);
-        } else if (choice < 22) {
-            if (mayForce) {
-                send(cluster, cluster, PairChange.newBuilder().setBeginPromotion(STEP));
+        lastSent = null;
+        switch (action) {
+            case WRITE -> write(cluster);
+            case COPY -> copy(cluster);
+            case ANNOUNCE ->
+                    send(
+                            cluster,
+                            cluster.peer(),
+                            PairChange.newBuilder().setObserve(cluster.state()));
+            case EXCHANGE -> {
+                exchange(cluster);
+                assertThat(first.acceptsWrites() && second.acceptsWrites())
+                        .as("two primaries")
+                        .isFalse();
             }
-        } else if (choice < 24) {
-            exchange(cluster);
-            assertThat(first.acceptsWrites() && second.acceptsWrites())
-                    .as("two primaries")
-                    .isFalse();
-        } else if (choice < 35) {
-            continueOperation(cluster);
-        } else if (sent > 0) {
-            deliver(inFlight.get(random.nextInt(sent)));
+            case BEGIN_SWITCHOVER -> beginSwitchover(cluster);
+            case CANCEL_HANDOVER -> cancelHandover(cluster);
+            case CONTINUE -> continueOperation(cluster);
+            case REDELIVER ->
+                    inFlight.stream()
+                            .filter(_ -> random.nextInt(3) == 0)
+                            .toList()
+                            .forEach(PairModel::deliver);
+            case FORCE -> send(cluster, cluster, PairChange.newBuilder().setBeginPromotion(STEP));
         }
-        if (inFlight.size() > sent && random.nextInt(4) > 0) {
-            deliver(inFlight.getLast());
+        if (lastSent != null && random.nextBoolean()) {
+            deliver(lastSent);
         }
     }
 
@@ -152,7 +168,8 @@ final class PairModel {
     private static void copy(Cluster cluster) {
         var source = cluster.peer().log;
         if (Pairs.mayCopy(cluster.link()) && source.size() > cluster.log.size()) {
-            cluster.log.add(source.get(cluster.log.size()));
+            int from = cluster.log.size();
+            cluster.log.addAll(source.subList(from, Math.min(from + FETCH_RECORDS, source.size())));
         }
     }
 
@@ -217,7 +234,8 @@ final class PairModel {
     }
 
     private void send(Cluster sender, Cluster receiver, PairChange.Builder change) {
-        inFlight.add(new Command(receiver, change.setEpoch(sender.state().getEpoch()).build()));
+        lastSent = new Command(receiver, change.setEpoch(sender.state().getEpoch()).build());
+        inFlight.add(lastSent);
     }
 
     private static void deliver(Command command) {
@@ -255,13 +273,13 @@ final class PairModel {
         for (int round = 0; round < 5; round++) {
             for (var cluster : List.of(first, second)) {
                 exchange(cluster);
-                int sent = inFlight.size();
+                lastSent = null;
                 if (cluster.is(PairRole.PRIMARY)) {
                     cancelHandover(cluster);
                 } else {
                     continueOperation(cluster);
                 }
-                inFlight.subList(sent, inFlight.size()).forEach(PairModel::deliver);
+                Stream.ofNullable(lastSent).forEach(PairModel::deliver);
                 acknowledged.forEach(_ -> copy(cluster));
             }
         }

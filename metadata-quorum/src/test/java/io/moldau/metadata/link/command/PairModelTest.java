@@ -3,6 +3,10 @@ package io.moldau.metadata.link.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.link.Pairs;
+import io.moldau.metadata.link.command.PairModel.Action;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PairModelTest {
     private static final int SEEDS = Integer.getInteger("moldau.pair.seeds", 1_000);
-    private static final int STEPS_MAX = 250;
+    private static final int STEPS_MAX = 200;
 
     /// The seeds stop after every number of steps, so the recovery begins at each kind of step.
     @ParameterizedTest(name = "with forced promotions: {0}")
@@ -35,8 +39,14 @@ class PairModelTest {
     }
 
     private static void run(PairModel model, Random random, int steps, boolean mayForce) {
+        // Each seed has its own frequencies, so that some seeds have a slow copy or network.
+        var actions = new ArrayList<Action>();
+        for (var action : EnumSet.range(Action.WRITE, mayForce ? Action.FORCE : Action.REDELIVER)) {
+            actions.addAll(Collections.nCopies(1 << random.nextInt(4), action));
+        }
+        actions.addAll(Collections.nCopies(8, Action.CONTINUE));
         for (int i = 0; i < steps; i++) {
-            model.step(random, mayForce);
+            model.step(actions.get(random.nextInt(actions.size())), random);
             model.checkSafety();
         }
         model.recover();
