@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -23,25 +24,35 @@ public final class CertificateReloader {
     /// The name of the port between nodes, where a listener's name is expected.
     public static final String INTER_NODE_PORT = "cluster.listen";
 
+    static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
+
     private final Logger logger;
     private final String listener;
     private final List<Path> files;
     private List<String> versions;
+    private final Clock clock;
     private boolean hasFailed;
+    private long failedAtNanos;
 
     public CertificateReloader(Logger logger, String listener, List<Path> files) {
+        this(logger, listener, files, Clock.system());
+    }
+
+    CertificateReloader(Logger logger, String listener, List<Path> files, Clock clock) {
+        this.clock = clock;
         this.logger = logger;
         this.listener = listener;
         this.files = files;
         versions = currentVersions();
     }
 
-    /// Also repeats a failed reload, because its cause can end without a new version of a file, as
-    /// when permissions are corrected. Must not run on a network thread.
+    /// Also repeats a failed reload after a pause, because its cause can end without a new version
+    /// of a file. Must not run on a network thread.
     public synchronized void reloadIfChanged(Reload reload) {
         var current = currentVersions();
         boolean hasChanged = !current.equals(versions);
-        if (!hasChanged && !hasFailed) {
+        if (!hasChanged
+                && (!hasFailed || clock.monotonicNanos() - failedAtNanos < RETRY_PAUSE.toNanos())) {
             return;
         }
         versions = current;
@@ -54,6 +65,7 @@ public final class CertificateReloader {
                     .log("reloaded certificates");
         } catch (IOException | GeneralSecurityException | RuntimeException unusable) {
             hasFailed = true;
+            failedAtNanos = clock.monotonicNanos();
             if (hasChanged) {
                 logger.atError()
                         .addKeyValue("listener", listener)
@@ -68,10 +80,14 @@ public final class CertificateReloader {
     }
 
     /// Includes the size, because a file that was read while partially written can keep its
-    /// modification time.
+    /// modification time, and whether it is readable, so that corrected permissions apply at once.
     private static String versionOf(Path file) {
         try {
-            return Files.getLastModifiedTime(file) + " " + Files.size(file);
+            return Files.getLastModifiedTime(file)
+                    + " "
+                    + Files.size(file)
+                    + " "
+                    + Files.isReadable(file);
         } catch (IOException _) {
             return "missing"; // It may be in the middle of a replacement.
         }
