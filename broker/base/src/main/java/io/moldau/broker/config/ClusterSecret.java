@@ -62,6 +62,13 @@ public record ClusterSecret(Source current, Optional<Source> previous, boolean r
             return secret;
         }
 
+        /// Returns true if the secret reaches the minimum length only with bytes that are not
+        /// UTF-8. Every release reads those as U+FFFD, so they do not distinguish one secret from
+        /// another.
+        public boolean isMostlyMalformed() {
+            return read().replace("\ufffd", "").length() < LENGTH_MIN;
+        }
+
         private String firstLine(Path path) {
             try (var lines = TextFile.lines(path)) {
                 var line = lines.readLine();

@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.event.Level;
 
 /// Applies [PeerProtectionPolicy] to a node's settings and files.
 public final class PeerProtectionPlan {
@@ -35,7 +36,28 @@ public final class PeerProtectionPlan {
         this.inputs =
                 PeerProtectionInputs.of(
                         config, history, hasPeers(), isLoopback(config.cluster().listen()));
-        this.policy = PeerProtectionPolicy.decide(inputs, this::credentialError);
+        this.policy = checkingSecret(PeerProtectionPolicy.decide(inputs, this::credentialError));
+    }
+
+    /// A node that has data keeps its secret, because the other nodes expect it.
+    private PeerProtectionPolicy checkingSecret(PeerProtectionPolicy decided) {
+        if (inputs.cluster()
+                .secret()
+                .filter(each -> each.current().isMostlyMalformed())
+                .isEmpty()) {
+            return decided;
+        }
+        var cause =
+                "cluster.secret has too few characters besides bytes that are not UTF-8, which all count as one character, so it could be guessed; generate one with 'openssl rand -hex 32', and in a running cluster keep the old one as cluster.secret.previous until all nodes have it";
+        if (inputs.history() == PeerProtectionHistory.NEW) {
+            throw new InvalidSettingException(cause + ".");
+        }
+        return new PeerProtectionPolicy(
+                decided.kind(),
+                decided.description() + "; " + cause,
+                Level.ERROR,
+                decided.expectsAuthentication(),
+                decided.history());
     }
 
     /// Determines the policy and validates the credentials. Reads files, but writes no file and

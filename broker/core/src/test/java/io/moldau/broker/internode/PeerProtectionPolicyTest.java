@@ -5,6 +5,7 @@ import static io.moldau.broker.internode.NodeSettings.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.config.ClusterSecret;
 import io.moldau.broker.internode.PeerProtectionPolicy.Kind;
 import io.moldau.broker.setting.InvalidSettingException;
 import io.moldau.env.HostPort;
@@ -13,8 +14,10 @@ import io.moldau.quorum.bootstrap.ClusterPeer;
 import io.moldau.quorum.bootstrap.InitialMembership;
 import io.moldau.quorum.bootstrap.StoredMembership;
 import io.moldau.quorum.bootstrap.StoredMembership.NodeMembership;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -69,6 +72,31 @@ class PeerProtectionPolicyTest {
         var quorum = data.resolve("quorum");
         new StoredMembership(self.directoryId(), Optional.of(membership)).write(quorum);
         history.write(quorum);
+    }
+
+    @Test
+    void aSecretOfBytesThatAreNotTextStartsOnlyANodeThatHasData() throws IOException {
+        var bytes = new byte[32];
+        Arrays.fill(bytes, (byte) 0xff);
+        var file = Files.write(data.resolve("secret"), bytes);
+        var setting = "cluster.secret.file=" + file;
+
+        assertThatThrownBy(() -> policy(setting))
+                .hasMessageContainingAll("not UTF-8", "openssl rand -hex 32");
+        assertThat(
+                        policy(
+                                        "cluster.secret=" + "a".repeat(16),
+                                        "cluster.secret.previous.file=" + file)
+                                .kind())
+                .isEqualTo(Kind.EXPLICIT);
+
+        becomeMember(PeerProtectionHistory.AUTHENTICATED);
+        assertThat(policy(setting).severity()).isEqualTo(Level.ERROR);
+        assertThat(
+                        new ClusterSecret.Source(
+                                        "cluster.secret", Optional.empty(), Optional.of(file))
+                                .read())
+                .isEqualTo("\ufffd".repeat(32));
     }
 
     @Test
