@@ -21,6 +21,7 @@ final class RegistryDifferences {
             | Words its errors differently. The problems of an incompatible schema are not followed by the old schema and the level. | Each problem names the field, the rule and the version. Error codes are Confluent's. |
             | Reports its own version, and has none of Confluent's server settings, such as `response.http.headers.config`. | It is a part of the broker. For `schema.compatibility.level`, set the level of `:.__GLOBAL:`. |
             | Lets a subject with a configuration inherit `compatibility` and `normalize`, and returns only its own settings without `defaultToGlobal`. | Setting one value must not reset the level. |
+            | Returns the level and the mode of `:.__GLOBAL:` for `GET /config` and `GET /mode` if the default context has none. Confluent's needs `defaultToGlobal`. | They are the ones that apply. |
             | Keeps soft deleted versions when their schema is registered again, or when the mode `IMPORT` begins. | Only a request that needs `Delete` removes a version. |
             | Never assigns an id again, even in a deleted context, and may continue in [a range of its own](../operate/schema-registry.md#ids). | Old records would be decoded with another schema. |
             | Rejects a reference to a soft deleted version, also with `validateNewSchemas=false`. Never fetches a `$ref`. | The schema must stay readable, and a node makes no requests for a client. |

@@ -38,8 +38,14 @@ public final class Lookups {
 
     /// @throws CliException if the topic does not exist
     public static TopicDescription existingTopic(Admin admin, String name) throws Exception {
+        return existing(name, topic(admin, name));
+    }
+
+    /// Like [#existingTopic], for a request that has been sent.
+    public static TopicDescription existing(String name, KafkaFuture<TopicDescription> description)
+            throws Exception {
         try {
-            return topic(admin, name).get();
+            return description.get();
         } catch (ExecutionException failure) {
             throw CliErrors.forTopic(name, failure);
         }

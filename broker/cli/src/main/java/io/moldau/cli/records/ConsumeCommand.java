@@ -2,8 +2,8 @@ package io.moldau.cli.records;
 
 import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.broker.admin.model.RecordModel.SearchScope;
-import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.filter.RecordSelector;
+import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
@@ -24,10 +24,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.errors.WakeupException;
@@ -165,15 +163,18 @@ public final class ConsumeCommand extends MoldauCommand {
         var selector = selector();
         var settings = client.properties(Map.of());
         try (var registry = formats.registry(settings)) {
-            Function<String, Supplier<Optional<TopicSubjects>>> subjectsOf =
-                    formats.otherRegistry(settings).isPresent()
-                            ? _ -> Optional::empty
-                            : topic ->
+            var other = formats.otherRegistry(settings);
+            Function<String, TopicRegistry> registryOf =
+                    topic ->
+                            TopicRegistry.of(
+                                    registry,
+                                    other,
+                                    topic,
                                     new SubjectProbe(client, settings, topic, registry)
-                                            ::recentSubjects;
+                                            ::recentSubjects);
             var printer =
                     new RecordPrinter(
-                            session(), outputFormat, text, selector, formats, registry, subjectsOf);
+                            session(), outputFormat, text, selector, formats, registry, registryOf);
             if (shareGroup == null) {
                 return consume(printer);
             }

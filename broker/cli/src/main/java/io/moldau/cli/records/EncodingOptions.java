@@ -1,20 +1,21 @@
 package io.moldau.cli.records;
 
-import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.Encoder;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.file.InputRecord;
 import io.moldau.broker.records.registry.CachingRegistryClient;
+import io.moldau.broker.records.registry.RegistryConfig;
+import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.registry.TopicSchemas.Permissions;
 import io.moldau.broker.records.schema.AvroBytes;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.cli.common.CliException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -66,31 +67,19 @@ final class EncodingOptions {
         return formats.registry(properties);
     }
 
-    boolean usesOwnRegistry(Properties properties) {
-        return formats.otherRegistry(properties).isEmpty();
+    /// See [FormatOptions#otherRegistry].
+    Optional<RegistryConfig> otherRegistry(Properties properties) {
+        return formats.otherRegistry(properties);
     }
 
-    /// @param subjects what the cluster knows; empty if only the registry can tell
     /// @param headers those of every record
     /// @param notices receives a line if the input may have been misread
     InputRecord.Encoders encoders(
-            String topic,
-            CachingRegistryClient registry,
-            Supplier<Optional<TopicSubjects>> subjects,
-            List<Header> headers,
-            Consumer<String> notices) {
+            TopicRegistry registry, List<Header> headers, Consumer<String> notices) {
         Function<RecordPart, Encoder> encoderOf =
                 part -> {
                     var options = formats.of(part);
-                    var schemas =
-                            new TopicSchemas(
-                                    registry,
-                                    topic,
-                                    part.label(),
-                                    () -> true,
-                                    null,
-                                    subjects,
-                                    _ -> true);
+                    var schemas = new TopicSchemas(registry, part, () -> true, Permissions.ALL);
                     var encoder =
                             part == RecordPart.KEY
                                     ? encoder(options, schemas, keySchemaId, keySubject)

@@ -2,10 +2,10 @@ package io.moldau.cli.records;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.codec.CodecOptions;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
 import io.moldau.broker.records.schema.SchemaFiles;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.ListenerRegistry;
 import java.nio.file.Path;

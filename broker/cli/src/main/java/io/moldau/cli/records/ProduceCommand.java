@@ -8,6 +8,7 @@ import io.moldau.broker.records.file.RecordReader;
 import io.moldau.broker.records.registry.RegistrySnapshot;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.SchemaLookupException;
+import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.cli.common.ByteClients;
@@ -28,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
@@ -185,16 +185,18 @@ public final class ProduceCommand extends MoldauCommand {
             ownRegistry = own;
             commonHeaders = parsedHeaders();
             probe = new SubjectProbe(client, properties, topic, registry);
-            boolean usesOwn = encoding.usesOwnRegistry(properties);
+
             encoders =
                     encoding.encoders(
-                            topic,
-                            registry,
-                            usesOwn ? probe::subjects : Optional::empty,
+                            TopicRegistry.of(
+                                    registry,
+                                    encoding.otherRegistry(properties),
+                                    topic,
+                                    probe::subjects),
                             commonHeaders,
                             this::printNotice);
             client.checkConnection(properties);
-            if (usesOwn && encoders.value().dependsOnTopic()) {
+            if (encoders.value().dependsOnTopic()) {
                 var _ = probe.start(); // While the producer is created.
             }
             // Other lines are sent as they are read, also from a redirected file.
@@ -213,13 +215,13 @@ public final class ProduceCommand extends MoldauCommand {
     /// Reports each invalid line, up to a limit.
     private int dryRun(Properties properties) throws Exception {
         var limits = TopicLimits.of(client, topic, properties);
-        if (!TopicLimits.mayWrite(client, topic)) {
+        if (!limits.mayWrite()) {
             throw CliException.failure(
                     "No record can be sent: you are not authorized for Write on topic %s."
                             .formatted(topic));
         }
         encodeCommonKey();
-        validator = validatorOf(limits);
+        validator = newValidator();
         long valid = 0;
         int invalid = 0;
         try (var in = source.open()) {
@@ -279,11 +281,8 @@ public final class ProduceCommand extends MoldauCommand {
         return ExitStatus.OK;
     }
 
-    private @Nullable TopicValidator validatorOf(TopicLimits limits) {
-        var rule =
-                limits.hasSettings()
-                        ? limits.validation()
-                        : ValidationRule.of(topic, probe.validation());
+    private @Nullable TopicValidator newValidator() {
+        var rule = ValidationRule.of(topic, probe.validation());
         return rule == null || !rule.rejects()
                 ? null
                 : new TopicValidator(rule, new RegistrySnapshot(ownRegistry));
@@ -371,7 +370,7 @@ public final class ProduceCommand extends MoldauCommand {
     private long check(KafkaProducer<byte[], byte[]> producer, Properties properties)
             throws Exception {
         var limits = TopicLimits.find(client, topic, properties);
-        validator = limits.map(this::validatorOf).orElse(null);
+        validator = limits.isPresent() ? newValidator() : null;
         try (var in = source.open()) {
             var reader = reader(in);
             long count = 0;

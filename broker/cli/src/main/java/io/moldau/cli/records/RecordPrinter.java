@@ -2,11 +2,9 @@ package io.moldau.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.Decoder;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.file.RecordCsv;
 import io.moldau.broker.records.file.RecordJson;
@@ -15,8 +13,11 @@ import io.moldau.broker.records.filter.Verdict;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.SchemaLookupException;
+import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.registry.TopicSchemas.Permissions;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.records.value.ValueBudget;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
@@ -34,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +53,8 @@ final class RecordPrinter {
     private final Format format;
     private final RecordFormat text;
     private final RecordSelector selector;
-    private final CachingRegistryClient registry;
-    private final Function<String, Supplier<Optional<TopicSubjects>>> subjectsOf;
+
+    private final Function<String, TopicRegistry> registryOf;
     private final Map<RecordPart, CodecOptions> options = new EnumMap<>(RecordPart.class);
     private final Map<String, RecordView.Decoders> decodersByTopic = new HashMap<>();
 
@@ -72,7 +72,7 @@ final class RecordPrinter {
     private @Nullable String missingField;
 
     /// @param text the format of a record for [Format#TABLE]
-    /// @param subjectsOf returns what the cluster knows of a topic, see [TopicSchemas]
+    /// @param registryOf returns `registry` for a topic
     RecordPrinter(
             CliSession session,
             Format format,
@@ -80,13 +80,13 @@ final class RecordPrinter {
             RecordSelector selector,
             FormatOptions formats,
             CachingRegistryClient registry,
-            Function<String, Supplier<Optional<TopicSubjects>>> subjectsOf) {
+            Function<String, TopicRegistry> registryOf) {
         this.session = session;
         this.format = format;
         this.text = text;
         this.selector = selector;
-        this.registry = registry;
-        this.subjectsOf = subjectsOf;
+
+        this.registryOf = registryOf;
         for (var part : RecordPart.values()) {
             options.put(part, formats.of(part));
             options.get(part).requireType();
@@ -119,28 +119,19 @@ final class RecordPrinter {
     private RecordView.Decoders decoders(String topic) {
         var decoders = decodersByTopic.get(topic);
         if (decoders == null) {
-            var subjects = subjectsOf.apply(topic);
+            var source = registryOf.apply(topic);
             decoders =
                     new RecordView.Decoders(
-                            decoder(topic, RecordPart.KEY, subjects),
-                            decoder(topic, RecordPart.VALUE, subjects));
+                            decoder(source, RecordPart.KEY), decoder(source, RecordPart.VALUE));
             decodersByTopic.put(topic, decoders);
         }
         return decoders;
     }
 
-    private Decoder decoder(
-            String topic, RecordPart part, Supplier<Optional<TopicSubjects>> subjects) {
+    private Decoder decoder(TopicRegistry source, RecordPart part) {
         return new Decoder(
                 options.get(part),
-                new TopicSchemas(
-                        registry,
-                        topic,
-                        part.label(),
-                        this::onSlowRegistry,
-                        null,
-                        subjects,
-                        _ -> true));
+                new TopicSchemas(source, part, this::onSlowRegistry, Permissions.ALL));
     }
 
     /// Lets the formats be guessed from the records that are about to be printed.

@@ -1,21 +1,17 @@
 package io.moldau.cli.records;
 
 import io.moldau.broker.records.value.CodecException;
-import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.Lookups;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -24,13 +20,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /// What an existing topic requires of records. A setting that the user may not read is not checked.
 ///
 /// @param hasSettings false if the user may not describe the topic's settings
-/// @param validation null if the topic has none, or without `hasSettings`; [#check] does not apply
-///   it
+/// @param mayWrite false if the cluster says that the user may not write the topic
 @NullMarked
 public record TopicLimits(
         String topic,
@@ -38,7 +32,7 @@ public record TopicLimits(
         boolean needsKeys,
         int batchBytesMax,
         boolean hasSettings,
-        @Nullable ValidationRule validation) {
+        boolean mayWrite) {
     /// Fails if the topic does not exist. Unlike a producer's request for metadata, this creates
     /// none.
     ///
@@ -46,7 +40,7 @@ public record TopicLimits(
     public static TopicLimits of(ClientOptions client, String topic, Properties producer)
             throws Exception {
         try (var admin = client.admin()) {
-            return of(admin, Lookups.existingTopic(admin, topic), producer);
+            return of(admin, Lookups.existing(topic, describe(admin, topic)), producer);
         }
     }
 
@@ -55,8 +49,7 @@ public record TopicLimits(
             throws Exception {
         try (var admin = client.admin()) {
             var description =
-                    Lookups.find(
-                            Lookups.topic(admin, topic), UnknownTopicOrPartitionException.class);
+                    Lookups.find(describe(admin, topic), UnknownTopicOrPartitionException.class);
             return description.isEmpty()
                     ? Optional.empty()
                     : Optional.of(of(admin, description.get(), producer));
@@ -71,6 +64,7 @@ public record TopicLimits(
                 Lookups.find(
                         Lookups.config(admin, ConfigResource.Type.TOPIC, topic),
                         TopicAuthorizationException.class);
+        var operations = description.authorizedOperations();
         return new TopicLimits(
                 topic,
                 description.partitions().size(),
@@ -82,23 +76,13 @@ public record TopicLimits(
                         .map(Integer::parseInt)
                         .orElse(Integer.MAX_VALUE),
                 config.isPresent(),
-                config.map(each -> ValidationRule.of(topic, settingsOf(each))).orElse(null));
+                operations == null || operations.contains(AclOperation.WRITE));
     }
 
-    /// Returns false if the cluster says that the user may not write the topic.
-    static boolean mayWrite(ClientOptions client, String topic) throws Exception {
-        try (var admin = client.admin()) {
-            var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-            var topics = admin.describeTopics(List.of(topic), options).topicNameValues();
-            var operations = Objects.requireNonNull(topics.get(topic)).get().authorizedOperations();
-            return operations == null || operations.contains(AclOperation.WRITE);
-        }
-    }
-
-    static Map<String, String> settingsOf(Config config) {
-        return config.entries().stream()
-                .filter(entry -> entry.value() != null)
-                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    private static KafkaFuture<TopicDescription> describe(Admin admin, String topic) {
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        return Objects.requireNonNull(
+                admin.describeTopics(List.of(topic), options).topicNameValues().get(topic));
     }
 
     /// @throws CodecException if the topic would reject the record

@@ -1,10 +1,10 @@
 package io.moldau.cli.records;
 
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.registry.RegistrySnapshot;
 import io.moldau.broker.records.schema.PayloadCheck;
 import io.moldau.broker.records.validation.RecordValidator;
 import io.moldau.broker.records.validation.SchemaCatalog;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.validation.rule.InvalidRecord;
 import io.moldau.broker.validation.rule.ValidationRule;
 import java.nio.ByteBuffer;
@@ -19,7 +19,7 @@ final class TopicValidator {
     private record Catalog(RegistrySnapshot registry) implements SchemaCatalog {
         @Override
         public List<String> subjectsFor(String subject) {
-            return registry.subjectsFor(subject);
+            return registry.subjectsFor(subject).all();
         }
 
         @Override

@@ -153,7 +153,10 @@ public final class ValidateCommand extends FormattedCommand {
                                     CliException.failure(
                                             "Cannot read the validation settings: you are not authorized for DescribeConfigs on topic %s."
                                                     .formatted(topic)));
-            var settings = new HashMap<>(TopicLimits.settingsOf(config));
+            var settings = new HashMap<String, String>();
+            config.entries().stream()
+                    .filter(entry -> entry.value() != null)
+                    .forEach(entry -> settings.put(entry.name(), entry.value()));
             settings.putAll(overrides);
             return settings;
         }

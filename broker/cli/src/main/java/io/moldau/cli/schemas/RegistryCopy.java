@@ -212,7 +212,7 @@ final class RegistryCopy {
         check.checkLimits(missing.size() + contexts.size() + changed.size(), chars);
     }
 
-    /// A registry may respell a schema, so it decides whether two texts are equal.
+    /// A registry may rewrite a schema's text, so it decides whether two texts are equal.
     private boolean hasSchema(Entry inTarget, Entry entry) {
         if (inTarget.schema().equals(entry.schema())) {
             return true;

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Replays the topic in which Confluent's registry and Karapace keep their state.
 ///
-/// One key has several spellings, which compaction keeps apart, so keys are compared as JSON.
+/// One key can be written in several ways, which compaction keeps apart, so keys are compared as
+/// JSON.
 @NullMarked
 final class SchemasTopic {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);

@@ -6,7 +6,6 @@ import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.Decoder;
 import io.moldau.broker.records.codec.Encoder;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.file.CsvRecordReader;
 import io.moldau.broker.records.file.InputRecord;
@@ -16,7 +15,10 @@ import io.moldau.broker.records.file.RecordJson;
 import io.moldau.broker.records.file.RecordReader;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
+import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.registry.TopicSchemas.Permissions;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.testing.StandInRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -25,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +49,11 @@ public record TestTopic(String name, CachingRegistryClient registry) {
     }
 
     public TopicSchemas schemas() {
-        return new TopicSchemas(registry, name, "value", () -> true, null);
+        return new TopicSchemas(
+                new TopicRegistry(registry, name, false, Optional::empty),
+                RecordPart.VALUE,
+                () -> true,
+                Permissions.ALL);
     }
 
     public List<RecordView> consume(DataFormat format, List<byte[]> values, Header... headers) {

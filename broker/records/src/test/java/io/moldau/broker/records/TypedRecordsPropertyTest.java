@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.codec.Decoded;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.filter.RecordSelector;
 import io.moldau.broker.records.filter.Verdict;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.text.Json;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;

@@ -36,7 +36,7 @@ record CoreApiSubsystem(
     /// Creates the validation of produced records. A lambda would load its class at the start.
     @Override
     public RecordValidation get() {
-        var checks = new RegistryChecks();
+        var checks = new RegistryChecks(node.config().hasAuthorizer());
         return new RecordValidation(
                 node.quorum()::image, node.quorum()::barrier, checks::newCheck, node.clock());
     }

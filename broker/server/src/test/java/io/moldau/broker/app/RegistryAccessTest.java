@@ -21,9 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AclOperation;
@@ -348,6 +350,44 @@ class RegistryAccessTest {
                 assertThat(stored).isEmpty();
             }
         }
+    }
+
+    @Test
+    void aRejectionNamesOnlyTheFieldsOfTheTopicsOwnSubject() throws IOException {
+        var root = anonymous.as("root");
+        int own = root.add("parcels-value", record("weight"), "");
+        int linked = root.add("payroll", record("salary"), "");
+        root.send("POST /associations", association("parcels", "'subject':'payroll'"));
+        nodes.clients()
+                .createTopic(
+                        new NewTopic("parcels", 1, (short) 1)
+                                .configs(Map.of(ValidationRule.VALUE_VALIDATION, "true")));
+        user("packer", "parcels", AclOperation.WRITE);
+        var line =
+                "produce parcels --value-format hex -b %s --command-config %s"
+                        .formatted(InProcessNodes.address(nodes.node(1)), settingsOf("packer"));
+        IntFunction<String> reasonFor =
+                id ->
+                        CommandResult.of(
+                                        line,
+                                        new ByteArrayInputStream(
+                                                ("00" + HexFormat.of().toHexDigits(id))
+                                                        .getBytes(UTF_8)))
+                                .text();
+
+        assertThat(reasonFor.apply(own)).contains("Field 'weight'");
+        assertThat(reasonFor.apply(linked))
+                .contains("does not match the schema " + linked)
+                .doesNotContain("salary");
+        assertThat(
+                        CommandResult.of(
+                                        "topics invalid-producers --format json -b %s --command-config %s"
+                                                .formatted(
+                                                        InProcessNodes.address(nodes.node(1)),
+                                                        settingsOf("root")))
+                                .assertSuccess())
+                .contains("schema " + linked)
+                .doesNotContain("salary");
     }
 
     @Test

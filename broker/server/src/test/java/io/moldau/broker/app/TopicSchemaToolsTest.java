@@ -146,6 +146,22 @@ class TopicSchemaToolsTest {
     }
 
     @Test
+    void theContextOfTheTopicAppliesToARegistryUrlThatNamesNone() {
+        createTopic("addressed", Map.of(ValidationRule.CONTEXT, ".site"));
+        int id = registry.add(":.site:addressed-value", record("inSite"), "");
+        registry.add(":.other:addressed-value", record("inOther"), "");
+        var url = " --schema-registry " + NODES.node(1).schemaRegistryUrl().orElseThrow();
+
+        run("produce addressed" + url, "{'inSite': 1}").assertSuccess();
+
+        assertThat(stored("addressed")).containsExactly("null:" + framed(id, "\2"));
+        var consume = "consume addressed -e --value-format avro" + url;
+        assertThat(run(consume, "").assertSuccess()).contains("{\"inSite\":1}");
+        assertThat(run(consume + "/contexts/.other", "").assertSuccess())
+                .contains("{\"inOther\":1}");
+    }
+
+    @Test
     void rejectsInputThatDoesNotFitWithItsLineAndField() throws IOException {
         createTopic("unfit", Map.of());
         var input = file("{'a': 1}\n{'a': 'x'}\nplain\n");

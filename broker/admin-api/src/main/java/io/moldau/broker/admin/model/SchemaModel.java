@@ -5,7 +5,7 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// The subjects of the schema registry. Types, levels and modes are spelled as in Confluent's API.
+/// The subjects of the schema registry. Types, levels and modes are named as in Confluent's API.
 @NullMarked
 public final class SchemaModel {
     private SchemaModel() {}

@@ -14,18 +14,21 @@ import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.records.codec.CodecOptions;
 import io.moldau.broker.records.codec.Decoder;
 import io.moldau.broker.records.codec.Encoder;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
+import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.registry.TopicSchemas.Permissions;
 import io.moldau.broker.records.validation.RegistryChecks;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.schema.SubjectImage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,6 +54,7 @@ public final class RecordCodecs {
     private final Map<String, String> settings = new HashMap<>();
     private final @Nullable LocalRegistry own;
     private @Nullable CachingRegistryClient registry;
+    private Optional<RegistryConfig> configured = Optional.empty();
 
     /// @param own is used unless the settings name another registry
     public RecordCodecs(BrokerConfig config, @Nullable LocalRegistry own) {
@@ -63,8 +67,9 @@ public final class RecordCodecs {
 
     private synchronized @Nullable CachingRegistryClient registry() {
         if (registry == null) {
+            configured = RegistryConfig.of(settings);
             registry =
-                    RegistryConfig.of(settings)
+                    configured
                             .map(CachingRegistryClient::new)
                             .orElseGet(() ->
                                     own == null
@@ -105,7 +110,11 @@ public final class RecordCodecs {
                 options,
                 source == null
                         ? null
-                        : schemas(call, source, topic, options.part(), subjects, waitsForRegistry));
+                        : schemas(
+                                call,
+                                ofTopic(source, topic, subjects),
+                                options.part(),
+                                waitsForRegistry));
     }
 
     Encoder encoder(ApiCall call, RecordPart part, String topic, Encoding encoding) {
@@ -113,51 +122,28 @@ public final class RecordCodecs {
         if (!encoding.format().hasSchema()) {
             return Encoder.of(options, null);
         }
-        var source = requireRegistry(encoding.format());
-        var subjects = lazySubjects(call, topic);
+        var source = ofTopic(requireRegistry(encoding.format()), topic, lazySubjects(call, topic));
         if (encoding.schemaId() == null && encoding.subject() == null) {
-            subjects.get()
-                    .ifPresent(known -> requireDescribe(call, topic, part.of(known).current()));
+            requireDescribe(call, source, part);
         }
         return Encoder.ofRegistry(
                 options,
-                schemas(call, source, topic, part, subjects, true),
+                schemas(call, source, part, true),
                 encoding.schemaId(),
                 encoding.subject());
     }
 
     /// Returns the encoder for text without an encoding.
     Encoder topicEncoder(ApiCall call, RecordPart part, String topic, List<Header> headers) {
-        var plain = Encoder.of(CodecOptions.of(part, null), null);
         if (part.hasSchemaHeader(headers)) {
-            return plain;
+            return Encoder.of(CodecOptions.of(part, null), null);
         }
-        var subjects = lazySubjects(call, topic);
-        var source = registry();
-        var known = subjects.get().orElse(null);
-        if (known != null) {
-            var current = part.of(known).current();
-            var rule = ValidationRule.of(topic, known.validation());
-            boolean isValidated = rule != null && rule.strategyOf(part.label()) != null;
-            if (current.isEmpty() && !isValidated) {
-                return plain;
-            }
-            requireDescribe(call, topic, current);
-            if (source == null) {
-                throw ApiException.invalid(
-                        "The topic's %ss have a schema, but this node serves no schema registry. Use a node that has schema.registry.listen.%s"
-                                .formatted(
-                                        part.label(),
-                                        isValidated && rule.rejects()
-                                                ? ""
-                                                : " To send the %s without a schema, %s."
-                                                        .formatted(
-                                                                part.label(),
-                                                                ADVICE.withoutSchema())));
-            }
-        }
-        var encoder =
-                Encoder.ofTopic(part, schemas(call, source, topic, part, subjects, true), ADVICE);
+        var client =
+                Objects.requireNonNullElseGet(
+                        registry(), () -> new CachingRegistryClient(new AbsentRegistry()));
+        var source = ofTopic(client, topic, lazySubjects(call, topic));
+        requireDescribe(call, source, part);
+        var encoder = Encoder.ofTopic(part, schemas(call, source, part, true), ADVICE);
         try {
             return encoder.forText();
         } catch (RegistryUnavailableException failure) {
@@ -166,10 +152,11 @@ public final class RecordCodecs {
     }
 
     /// The target of an alias and an associated subject keep their own permissions.
-    private static void requireDescribe(ApiCall call, String topic, List<String> subjects) {
-        for (var subject : subjects) {
+    private static void requireDescribe(ApiCall call, TopicRegistry source, RecordPart part) {
+        for (var subject :
+                source.subjects().map(known -> part.of(known).current()).orElse(List.of())) {
             var owner = SubjectImage.topicOf(subject);
-            if (!owner.equals(topic)) {
+            if (!owner.equals(source.topic())) {
                 call.authorize(
                         AclOperation.DESCRIBE,
                         Resource.topic(owner),
@@ -179,11 +166,16 @@ public final class RecordCodecs {
         }
     }
 
-    /// Returns a supplier that reads the subjects once. They are unknown for another registry.
-    private Supplier<Optional<TopicSubjects>> lazySubjects(ApiCall call, String topic) {
-        if (RegistryConfig.of(settings).isPresent()) {
-            return Optional::empty;
-        }
+    /// @param client the result of [#registry], if there is one
+    private synchronized TopicRegistry ofTopic(
+            CachingRegistryClient client,
+            String topic,
+            Supplier<Optional<TopicSubjects>> subjects) {
+        return TopicRegistry.of(client, configured, topic, subjects);
+    }
+
+    /// Returns a supplier that reads the subjects once.
+    private static Supplier<Optional<TopicSubjects>> lazySubjects(ApiCall call, String topic) {
         var known = new AtomicReference<TopicSubjects>();
         return () -> {
             if (known.get() == null) {
@@ -219,20 +211,15 @@ public final class RecordCodecs {
     }
 
     private static TopicSchemas schemas(
-            ApiCall call,
-            CachingRegistryClient registry,
-            String topic,
-            RecordPart part,
-            Supplier<Optional<TopicSubjects>> subjects,
-            boolean waitsForRegistry) {
+            ApiCall call, TopicRegistry source, RecordPart part, boolean waitsForRegistry) {
         return new TopicSchemas(
-                registry,
-                topic,
-                part.label(),
+                source,
+                part,
                 () -> waitsForRegistry,
-                others -> mayUseSchemaOf(call, others),
-                subjects,
-                subject -> may(call, AclOperation.DESCRIBE, SubjectImage.topicOf(subject)));
+                new Permissions(
+                        others -> mayUseSchemaOf(call, others),
+                        subject ->
+                                may(call, AclOperation.DESCRIBE, SubjectImage.topicOf(subject))));
     }
 
     /// The node lends its login for the registry, so the user must be able to read a topic that has
@@ -248,12 +235,12 @@ public final class RecordCodecs {
     }
 
     private CachingRegistryClient requireRegistry(DataFormat format) {
-        var configured = registry();
-        if (configured == null) {
+        var client = registry();
+        if (client == null) {
             throw ApiException.invalid(
                     "The format %s needs a schema registry. An operator can set schema.registry.listen or %s on the nodes; moldau consume and moldau produce also take a schema file."
                             .formatted(format.label(), RegistryConfig.URL));
         }
-        return configured;
+        return client;
     }
 }

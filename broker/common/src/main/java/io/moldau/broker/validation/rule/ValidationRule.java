@@ -109,13 +109,6 @@ public record ValidationRule(
         };
     }
 
-    /// Returns null if the part is not validated.
-    ///
-    /// @param part `key` or `value`
-    public @Nullable Strategy strategyOf(String part) {
-        return part.equals("key") ? key : value;
-    }
-
     /// Returns true if a check has to parse the record's schema.
     public boolean parsesSchemas() {
         return checksPayload
@@ -123,7 +116,7 @@ public record ValidationRule(
                 || (value != null && value != Strategy.TOPIC_NAME);
     }
 
-    /// Returns the name of a subject of the rule's context, as the registry spells it.
+    /// Returns the name of a subject of the rule's context, as the registry writes it.
     public String qualified(String subject) {
         return context.equals(".") ? subject : ":" + context + ":" + subject;
     }

@@ -3,6 +3,7 @@ package io.moldau.broker.records.codec;
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.RecordPart;
 import org.jspecify.annotations.Nullable;
 
 /// How the keys or the values of a topic are decoded or encoded.

@@ -8,6 +8,7 @@ import io.moldau.broker.records.schema.PayloadCodec;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.JsonValues;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.records.value.UntypedText;
 import io.moldau.broker.text.Json;
 import java.nio.ByteBuffer;

@@ -5,6 +5,7 @@ import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.Edits;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.text.Json;
 import java.nio.ByteBuffer;
 import java.util.EnumMap;

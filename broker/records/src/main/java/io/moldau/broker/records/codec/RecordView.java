@@ -1,5 +1,6 @@
 package io.moldau.broker.records.codec;
 
+import io.moldau.broker.records.value.RecordPart;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;

@@ -4,6 +4,7 @@ import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.validation.rule.ValidationRule.Strategy;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -89,7 +90,7 @@ final class TopicFormat {
     private @Nullable DataFormat lookUp() {
         subject = schemas.subject();
         var rule = schemas.validation().orElse(null);
-        strategy = rule == null ? null : rule.strategyOf(part.label());
+        strategy = rule == null ? null : part.strategyIn(rule);
         isRejecting = rule != null && strategy != null && rule.rejects();
         var known = schemas.known().orElse(null);
         if (known == null) {

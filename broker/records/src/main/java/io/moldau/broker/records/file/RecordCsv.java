@@ -2,9 +2,9 @@ package io.moldau.broker.records.file;
 
 import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.ExportChecksum;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.value.Bytes;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.text.Json;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;

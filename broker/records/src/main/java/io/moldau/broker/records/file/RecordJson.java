@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.ExportChecksum;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.value.Bytes;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.text.Json;
 import java.io.IOException;
 import java.io.OutputStream;

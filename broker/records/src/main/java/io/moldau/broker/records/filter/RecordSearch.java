@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.admin.model.RecordModel.SearchScope;
 import io.moldau.broker.records.codec.Decoded;
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.filter.TextMatcher.Mode;
 import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.RecordPart;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -47,6 +47,10 @@ public record RegistryConfig(
                                 urls, authorization(settings), RegistryTls.of(settings)));
     }
 
+    boolean namesContext() {
+        return urls.stream().anyMatch(url -> url.getRawPath().matches(".*/contexts/[^/]+/"));
+    }
+
     private static URI url(String text) {
         return HttpUrl.parse(text.endsWith("/") ? text : text + "/")
                 .filter(url -> url.target().matches("[^?#]*"))

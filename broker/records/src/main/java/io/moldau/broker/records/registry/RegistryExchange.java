@@ -38,7 +38,7 @@ record RegistryExchange(RegistryConfig config, HttpUrl url, String method, @Null
         }
         connection.setRequestMethod(method);
         connection.setRequestProperty("Confluent-Accept-Unknown-Properties", "true");
-        // The JDK's own value stands for Confluent's Java client, which gets no Protobuf editions.
+        // The JDK's own value identifies Confluent's Java client, which gets no Protobuf editions.
         connection.setRequestProperty("User-Agent", "moldau");
         connection.setRequestProperty("Accept", CONTENT_TYPE + ", application/json");
         if (config.authorization() != null) {

@@ -2,6 +2,7 @@ package io.moldau.broker.records.registry;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
 import io.moldau.broker.records.schema.PayloadCheck;
 import io.moldau.broker.records.schema.PayloadChecks;
 import io.moldau.broker.records.value.CodecException;
@@ -12,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// Answers what the validation of records asks of a registry, over its API. It reads each subject
@@ -34,7 +34,7 @@ public final class RegistrySnapshot {
 
     private final RegistryTransport transport;
     private final Map<String, Versions> subjects = new HashMap<>();
-    private final Map<String, List<String>> standingFor = new HashMap<>();
+    private final Map<String, PartSubjects> parts = new HashMap<>();
     private final Map<List<Object>, Boolean> existing = new HashMap<>();
     private final Cache<List<Object>, Boolean> idsInSubjects =
             Caffeine.newBuilder().executor(Runnable::run).maximumSize(CHECKS_MAX).build();
@@ -47,29 +47,24 @@ public final class RegistrySnapshot {
 
     /// Whether the subject has a version that is not deleted.
     public boolean hasSubject(String subject) {
-        return !subjectsFor(subject).isEmpty();
+        return !subjectsFor(subject).current().isEmpty();
     }
 
-    /// Returns the subject, or the one whose alias it is, if that has versions, and then those that
-    /// its topic is associated with.
-    public List<String> subjectsFor(String subject) {
-        return standingFor.computeIfAbsent(
+    /// Returns [the subjects][Subjects#ofPart] for `TOPIC-key` or `TOPIC-value` of a context.
+    public PartSubjects subjectsFor(String subject) {
+        return parts.computeIfAbsent(
                 subject,
                 _ -> {
                     var own = versionsOf(subject);
-                    var associated = download().associatedWith(subject);
                     boolean isLive = !own.unread().isEmpty();
                     if (isLive) {
                         subjects.putIfAbsent(own.name(), own);
                     }
-                    // Its deleted versions still decide the context of their ids.
-                    boolean counts =
-                            isLive || (!associated.isEmpty() && download().hasVersions(subject));
-                    return Stream.concat(
-                                    counts ? Stream.of(own.name()) : Stream.empty(),
-                                    associated.stream().sorted())
-                            .distinct()
-                            .toList();
+                    return Subjects.ofPart(
+                            own.name(),
+                            isLive,
+                            isLive || download().hasVersions(subject),
+                            download().associatedWith(subject).stream());
                 });
     }
 

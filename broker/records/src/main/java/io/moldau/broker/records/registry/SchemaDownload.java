@@ -61,7 +61,7 @@ final class SchemaDownload {
         int hyphen = name.lastIndexOf('-');
         if (!name.matches("[a-zA-Z0-9._-]+-(key|value)")
                 || name.equals("-" + name.substring(hyphen))) {
-            return List.of(); // In the route, a hyphen stands for all topics.
+            return List.of(); // In the route, a hyphen means all topics.
         }
         try {
             return list(

@@ -10,7 +10,7 @@ public sealed class SchemaLookupException extends CodecException
         permits RegistryUnavailableException, UnknownRouteException {
     private static final long serialVersionUID = 1;
 
-    SchemaLookupException(String message) {
+    public SchemaLookupException(String message) {
         super(message);
     }
 }

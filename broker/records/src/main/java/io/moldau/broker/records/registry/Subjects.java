@@ -1,9 +1,11 @@
 package io.moldau.broker.records.registry;
 
+import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// The names of subjects. `:.CONTEXT:NAME` is a subject outside the default context.
@@ -14,6 +16,21 @@ public final class Subjects {
     /// Returns the prefix that names the context, or an empty string.
     public static String context(String subject) {
         return subject.startsWith(":.") ? subject.substring(0, subject.indexOf(':', 1) + 1) : "";
+    }
+
+    /// Returns the subjects of a topic's keys or values.
+    ///
+    /// @param own `TOPIC-key` or `TOPIC-value`, or its target if it is an alias
+    /// @param isLive whether that has a version that is not deleted
+    /// @param hasVersions whether it has any; a deleted one still decides the context of its id
+    public static PartSubjects ofPart(
+            String own, boolean isLive, boolean hasVersions, Stream<String> associated) {
+        var others = associated.distinct().sorted().toList();
+        return new PartSubjects(
+                hasVersions
+                        ? Stream.concat(Stream.of(own), others.stream()).distinct().toList()
+                        : others,
+                isLive ? List.of(own) : others);
     }
 
     /// Returns the context to which an id in a topic's record belongs: that of the first subject

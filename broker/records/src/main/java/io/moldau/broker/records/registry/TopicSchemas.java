@@ -4,10 +4,10 @@ import static io.moldau.broker.records.value.CodecException.quote;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
-import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.registry.SchemaDownload.Version;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.broker.validation.rule.ValidationRule.Strategy;
 import java.util.ArrayList;
@@ -23,7 +23,6 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /// The registry as the keys or the values of one topic use it. Not thread-safe.
 ///
@@ -42,13 +41,22 @@ public final class TopicSchemas {
 
     public record Registered(int id, Schema schema) {}
 
+    /// What the user may do with a registry whose login is not the user's own.
+    ///
+    /// @param mayUseOthers whether the user may use a schema of these other topics, or for an empty
+    ///   list any schema
+    /// @param mayDescribe whether the user may use a linked subject
+    public record Permissions(Predicate<List<String>> mayUseOthers, Predicate<String> mayDescribe) {
+        /// The registry checks the user's own login.
+        public static final Permissions ALL = new Permissions(_ -> true, _ -> true);
+    }
+
+    private final TopicRegistry source;
     private final CachingRegistryClient registry;
     private final String topic;
-    private final String part;
+    private final RecordPart part;
     private final BooleanSupplier keepWaiting;
-    private final @Nullable Predicate<List<String>> mayUseOthers;
-    private final Supplier<Optional<TopicSubjects>> ofCluster;
-    private final Predicate<String> mayDescribe;
+    private final Permissions permissions;
 
     /// By id: the schema, or the failure.
     private final Map<Object, Object> recent = new HashMap<>();
@@ -56,37 +64,18 @@ public final class TopicSchemas {
     private final Map<Object, Object> recentOwn = new HashMap<>();
     private long recentStartNanos = System.nanoTime();
 
-    /// @param part `key` or `value`
     /// @param keepWaiting called if the registry is slow; false ends the call with an exception
-    /// @param mayUseOthers whether the user may use a schema of these other topics, or for an empty
-    ///   list any schema. Null if the registry's login is the user's own.
     public TopicSchemas(
-            CachingRegistryClient registry,
-            String topic,
-            String part,
+            TopicRegistry source,
+            RecordPart part,
             BooleanSupplier keepWaiting,
-            @Nullable Predicate<List<String>> mayUseOthers) {
-        this(registry, topic, part, keepWaiting, mayUseOthers, Optional::empty, _ -> false);
-    }
-
-    /// @param ofCluster what the cluster knows; empty if only the registry can tell. It is called
-    ///   when data needs a schema
-    /// @param mayDescribe whether the user may use a linked subject; ignored without `mayUseOthers`
-    public TopicSchemas(
-            CachingRegistryClient registry,
-            String topic,
-            String part,
-            BooleanSupplier keepWaiting,
-            @Nullable Predicate<List<String>> mayUseOthers,
-            Supplier<Optional<TopicSubjects>> ofCluster,
-            Predicate<String> mayDescribe) {
-        this.registry = registry;
-        this.topic = topic;
+            Permissions permissions) {
+        this.source = source;
+        this.registry = source.client();
+        this.topic = source.topic();
         this.part = part;
         this.keepWaiting = keepWaiting;
-        this.mayUseOthers = mayUseOthers;
-        this.ofCluster = ofCluster;
-        this.mayDescribe = mayDescribe;
+        this.permissions = permissions;
     }
 
     /// See [RegistryTransport#exists].
@@ -100,21 +89,21 @@ public final class TopicSchemas {
 
     /// Returns empty if only the registry can tell.
     public Optional<PartSubjects> known() {
-        return ofCluster.get().map(known -> part.equals("key") ? known.key() : known.value());
+        return source.subjects().map(part::of);
     }
 
     /// Returns empty if the topic validates nothing, or that is unknown.
     public Optional<ValidationRule> validation() {
-        return ofCluster.get().map(known -> ValidationRule.of(topic, known.validation()));
+        return source.validation();
     }
 
     private String context() {
-        return ofCluster.get().map(TopicSubjects::context).orElse("");
+        return source.context();
     }
 
     /// Returns `TOPIC-key` or `TOPIC-value`, after the prefix of its context.
     private String ownSubject() {
-        return context() + topic + "-" + part;
+        return context() + topic + "-" + part.label();
     }
 
     /// Returns the subject that encodes new records, as far as the cluster knows it.
@@ -163,7 +152,7 @@ public final class TopicSchemas {
     /// strategy links to the topic.
     private List<String> linked(List<String> subjects, Object id, String scope) {
         var linked = new ArrayList<>(allSubjects());
-        if (validation().map(rule -> rule.strategyOf(part)).orElse(null) == Strategy.RECORD_NAME) {
+        if (validation().map(part::strategyIn).orElse(null) == Strategy.RECORD_NAME) {
             typeNames(id, scope).forEach(type -> linked.add(context() + type));
         }
         linked.retainAll(subjects);
@@ -218,7 +207,7 @@ public final class TopicSchemas {
                 subjects.stream()
                         .map(Subjects::withoutContext)
                         .anyMatch(name -> name.startsWith(topic + "-"));
-        if (Subjects.topics(subjects, List.of(part)).contains(topic)
+        if (Subjects.topics(subjects, List.of(part.label())).contains(topic)
                 || (mayBeOwn
                         && Subjects.topics(subjects, requireTypeNames(id, scope))
                                 .contains(topic))) {
@@ -227,21 +216,22 @@ public final class TopicSchemas {
         if (linked(subjects, id, scope).isEmpty()) {
             throw new CodecException(
                     "The %s seems to name schema %s, which is in no subject of topic %s. Select its format to decode it."
-                            .formatted(part, id, topic));
+                            .formatted(part.label(), id, topic));
         }
         return permitted(id, scope);
     }
 
     private Schema permitted(Object id, String lookupSubject) {
-        if (mayUseOthers != null && !mayUseOthers.test(List.of())) {
+        if (!permissions.mayUseOthers().test(List.of())) {
             var subjects = registry.subjects(id, lookupSubject, topic, keepWaiting);
             var topics = new ArrayList<>(Subjects.topics(subjects, List.of("key", "value")));
             if (!topics.contains(topic)) {
                 topics.addAll(Subjects.topics(subjects, typeNames(id, lookupSubject)));
             }
             if (!topics.contains(topic)
-                    && !mayUseOthers.test(topics)
-                    && linked(subjects, id, lookupSubject).stream().noneMatch(mayDescribe)) {
+                    && !permissions.mayUseOthers().test(topics)
+                    && linked(subjects, id, lookupSubject).stream()
+                            .noneMatch(permissions.mayDescribe())) {
                 throw subjects.isEmpty()
                         ? unknown(id)
                         : new CodecException(
@@ -371,7 +361,8 @@ public final class TopicSchemas {
         if (known().isPresent() && !isReadIn(Subjects.context(subject), id)) {
             throw new CodecException(
                     "The readers of topic %s would look up the id %s of the subject %s in another context, and misread the %s. Register the schema in %s."
-                            .formatted(topic, id, quote(subject), part, quote(ownSubject())));
+                            .formatted(
+                                    topic, id, quote(subject), part.label(), quote(ownSubject())));
         }
         return new Registered(id, schema);
     }

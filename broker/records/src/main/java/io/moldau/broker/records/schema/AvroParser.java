@@ -41,7 +41,7 @@ public final class AvroParser {
     private final Schema.Parser parser = new Schema.Parser(new Types()).setValidateDefaults(false);
     private final SequencedMap<String, Schema> byName = new LinkedHashMap<>();
 
-    /// The records of the current text, in which a placeholder stands for each later type.
+    /// The records of the current text, in which a placeholder replaces each later type.
     private final List<Schema> records = new ArrayList<>();
 
     private final SchemaResolver.ResolvingVisitor properties =

@@ -4,11 +4,11 @@ import static io.moldau.broker.records.value.CodecException.quote;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.moldau.broker.records.codec.RecordPart;
 import io.moldau.broker.records.codec.WireFormat;
 import io.moldau.broker.records.registry.Subjects;
 import io.moldau.broker.records.schema.PayloadCheck;
 import io.moldau.broker.records.schema.Violation;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.validation.rule.InvalidRecord;
 import io.moldau.broker.validation.rule.InvalidRecord.Cause;
 import io.moldau.broker.validation.rule.ValidationRule;
@@ -39,7 +39,7 @@ final class PartValidator {
     private int nextSlot;
     private @Nullable InvalidRecord withoutId;
 
-    /// Those that stand for `TOPIC-key` or `TOPIC-value`; null until a record names a schema.
+    /// The subjects of the topic's keys or values; null until a record names a schema.
     private @Nullable List<String> topicSubjects;
 
     /// A schema that a record has named. An id is in `low`.
@@ -54,6 +54,9 @@ final class PartValidator {
         @Nullable String typeName;
 
         @Nullable InvalidRecord unregistered;
+
+        /// Whether all clients of the topic may read the schema.
+        boolean isReadable;
 
         Named(boolean isGuid, long high, long low) {
             this.isGuid = isGuid;
@@ -116,7 +119,14 @@ final class PartValidator {
         return violation == null ? null : mismatch(schema, violation);
     }
 
+    /// A violation quotes the schema, and reaches all who may write or describe the topic.
     private InvalidRecord mismatch(Named schema, Violation violation) {
+        if (!schema.isReadable) {
+            return invalid(
+                    Cause.PAYLOAD,
+                    "does not match the schema %s. Its subject has other permissions than the topic, so the reason is not shown. 'moldau produce --dry-run' shows it to a user who may describe the subject."
+                            .formatted(schema.id()));
+        }
         var start = "The %s does not match the schema %s. ".formatted(part.label(), schema.id());
         return new InvalidRecord(
                 part.label(),
@@ -168,10 +178,18 @@ final class PartValidator {
                         : Objects.requireNonNullElse(schema.check().typeName(selector), "");
         if (!typeName.equals(schema.typeName)) {
             schema.typeName = typeName;
+            var subjects = entry == null ? List.<String>of() : subjectsOf(typeName);
             schema.unregistered =
-                    entry != null && subjectsOf(typeName).stream().anyMatch(entry::isIn)
+                    entry != null && subjects.stream().anyMatch(entry::isIn)
                             ? null
                             : invalid(Cause.UNKNOWN_SCHEMA, unregistered(schema));
+            schema.isReadable =
+                    entry != null
+                            && rule.checksPayload()
+                            && subjects.stream()
+                                    .anyMatch(each ->
+                                            catalog.isReadableBy(rule.topic(), each)
+                                                    && entry.isIn(each));
         }
         return schema.unregistered;
     }

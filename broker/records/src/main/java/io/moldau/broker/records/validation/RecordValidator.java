@@ -1,6 +1,6 @@
 package io.moldau.broker.records.validation;
 
-import io.moldau.broker.records.codec.RecordPart;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.validation.rule.InvalidRecord;
 import io.moldau.broker.validation.rule.RecordCheck;
 import io.moldau.broker.validation.rule.ValidationRule;

@@ -1,6 +1,7 @@
 package io.moldau.broker.records.validation;
 
 import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
+import io.moldau.broker.records.registry.Subjects;
 import io.moldau.broker.records.schema.PayloadCheck;
 import io.moldau.broker.records.schema.PayloadChecks;
 import io.moldau.broker.validation.rule.RecordCheck;
@@ -8,9 +9,9 @@ import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.schema.SchemaId;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
+import io.moldau.metadata.schema.SubjectImage;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,18 +22,24 @@ public final class RegistryChecks {
     /// Null until a schema is parsed.
     private @Nullable PayloadChecks payloads;
 
+    private final boolean hasAuthorizer;
+
+    public RegistryChecks(boolean hasAuthorizer) {
+        this.hasAuthorizer = hasAuthorizer;
+    }
+
     public RecordCheck newCheck(ValidationRule rule, SchemasImage registry) {
         return new RecordValidator(rule, new Catalog(registry));
     }
 
-    /// Returns the subjects that stand for `TOPIC-key` or `TOPIC-value` of a context.
+    /// Returns [the subjects][Subjects#ofPart] for `TOPIC-key` or `TOPIC-value` of a context.
     public static PartSubjects subjectsFor(SchemasImage registry, String subject) {
         var own = registry.subject(registry.resolveAlias(subject));
-        var associated = registry.associatedWith(subject).distinct().sorted().toList();
-        var first = own.versions().isEmpty() ? Stream.<String>empty() : Stream.of(own.name());
-        return new PartSubjects(
-                Stream.concat(first, associated.stream()).distinct().toList(),
-                own.latest() == null ? associated : List.of(own.name()));
+        return Subjects.ofPart(
+                own.name(),
+                own.latest() != null,
+                !own.versions().isEmpty(),
+                registry.associatedWith(subject));
     }
 
     private final class Catalog implements SchemaCatalog {
@@ -45,6 +52,11 @@ public final class RegistryChecks {
         @Override
         public List<String> subjectsFor(String subject) {
             return RegistryChecks.subjectsFor(registry, subject).all();
+        }
+
+        @Override
+        public boolean isReadableBy(String topic, String subject) {
+            return !hasAuthorizer || SubjectImage.topicOf(subject).equals(topic);
         }
 
         @Override

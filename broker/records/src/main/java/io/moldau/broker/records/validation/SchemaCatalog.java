@@ -19,6 +19,11 @@ public interface SchemaCatalog {
     /// @param own `TOPIC-key` or `TOPIC-value`
     boolean hasId(String subject, int id, String own);
 
+    /// Returns true if every client of the topic may read the subject's schemas.
+    default boolean isReadableBy(String topic, String subject) {
+        return true;
+    }
+
     /// May return null if the context has no such schema.
     ///
     /// @param context a prefix such as `:.shop:`; empty for the default one

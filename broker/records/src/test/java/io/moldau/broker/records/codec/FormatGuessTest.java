@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.TestTopic;
 import io.moldau.broker.records.registry.CachingRegistryClient;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -21,7 +21,10 @@ import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.records.TestTopic;
 import io.moldau.broker.records.registry.CachingRegistryClient;
+import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.registry.TopicSchemas.Permissions;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.testing.StandInRegistry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -85,7 +88,10 @@ class ImporterTest {
         var known = Optional.of(new TopicSubjects(subjects, subjects, "", Map.of()));
         var schemas =
                 new TopicSchemas(
-                        registry, "lost", "value", () -> true, null, () -> known, _ -> true);
+                        new TopicRegistry(registry, "lost", true, () -> known),
+                        RecordPart.VALUE,
+                        () -> true,
+                        Permissions.ALL);
         var encoder = Encoder.ofTopic(RecordPart.VALUE, schemas, new Encoder.Advice("", ""));
 
         assertThatThrownBy(encoder::forText)

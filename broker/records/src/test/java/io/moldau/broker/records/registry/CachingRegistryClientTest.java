@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.records.TestTopic;
+import io.moldau.broker.records.registry.TopicSchemas.Permissions;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.broker.records.value.RecordPart;
 import io.moldau.testing.StandInRegistry;
 import io.moldau.testing.StandInRegistry.Response;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -147,7 +150,10 @@ class CachingRegistryClientTest {
         server.register("a-Own", 4, type("Own"));
         var schemas =
                 new TopicSchemas(
-                        registry, "a", "value", () -> true, topics -> topics.contains("b"));
+                        new TopicRegistry(registry, "a", false, Optional::empty),
+                        RecordPart.VALUE,
+                        () -> true,
+                        new Permissions(topics -> topics.contains("b"), _ -> false));
 
         assertThat(List.of(1, 2, 4))
                 .flatMap(id -> schemas.byId(id).typeNames())
@@ -190,7 +196,12 @@ class CachingRegistryClientTest {
             int target = random.nextInt(paths.size());
             long seed = random.nextLong();
             server.change(paths.get(target), response -> mutate(response, new Random(seed)));
-            var schemas = new TopicSchemas(registry, topic, "value", () -> true, _ -> false);
+            var schemas =
+                    new TopicSchemas(
+                            new TopicRegistry(registry, topic, false, Optional::empty),
+                            RecordPart.VALUE,
+                            () -> true,
+                            new Permissions(_ -> false, _ -> false));
 
             try {
                 var _ =

@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 /// Thread-safe.
 @NullMarked
 final class RequestStats {
-    /// Stands for a request that was rejected before its route was known.
+    /// The route of a request that was rejected before its route was known.
     static final String NO_ROUTE = "other";
 
     record Failure(String route, int code) {}

@@ -2,7 +2,6 @@ package io.moldau.broker.registry.api;
 
 import io.moldau.broker.registry.subject.RegistryError;
 import io.moldau.metadata.schema.Contexts;
-import io.moldau.proto.registry.Compatibility;
 import io.moldau.proto.registry.Mode;
 import io.moldau.proto.registry.Settings;
 import java.util.List;
@@ -30,9 +29,13 @@ final class SettingRoutes {
         return request.changes(request.scope()).settings(request.flag("defaultToGlobal"));
     }
 
-    /// These two always have a level and a mode.
+    /// These two always have a level and a mode: without their own, the inherited ones.
     private static boolean isGlobal(Request request) {
         return request.scope().equals(Contexts.DEFAULT) || request.scope().equals(Contexts.ROOT);
+    }
+
+    private static Settings effective(Request request) {
+        return request.changes(request.scope()).settings(true);
     }
 
     private static Object config(Request request) {
@@ -46,7 +49,7 @@ final class SettingRoutes {
     private static Object config(
             Settings.Builder settings, Request request, RegistryError absence) {
         if (isGlobal(request) && !settings.hasCompatibility()) {
-            settings.setCompatibility(Compatibility.BACKWARD);
+            settings.setCompatibility(effective(request).getCompatibility());
         }
         var json = ConfigJson.of(settings.build(), ConfigJson.READ_LEVEL);
         if (json.isEmpty()) {
@@ -82,7 +85,8 @@ final class SettingRoutes {
         if (!settings.hasMode() && !isGlobal(request)) {
             throw absence.with("Subject '%s' has no mode of its own.".formatted(request.scope()));
         }
-        return Map.of("mode", settings.getMode().name());
+        return Map.of(
+                "mode", (settings.hasMode() ? settings : effective(request)).getMode().name());
     }
 
     /// A mode that is null removes the mode.

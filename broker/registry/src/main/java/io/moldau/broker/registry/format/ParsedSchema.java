@@ -43,8 +43,8 @@ public interface ParsedSchema {
 
     SchemaType type();
 
-    /// Returns the text from which the digest is calculated. It is equal for spellings that differ
-    /// in white space, comments or the way in which they name a type.
+    /// Returns the text from which the digest is calculated. It is equal for texts that differ in
+    /// white space, comments or the way in which they name a type.
     String canonicalText();
 
     /// Returns a text that also ignores the order of declarations where it has no meaning.
@@ -58,7 +58,7 @@ public interface ParsedSchema {
         return canonicalText();
     }
 
-    /// Returns the text to store if the schema is new. It is a spelling of [#textOfClient].
+    /// Returns the text to store if the schema is new. It is equivalent to [#textOfClient].
     default String storedText(ClientLibrary client, boolean normalizes) {
         return textOfClient(client, normalizes);
     }

@@ -224,6 +224,19 @@ class RegistrationTest implements MetadataStore, Clock {
     }
 
     @Test
+    void theDefaultContextShowsTheLevelAndTheModeThatItInherits() {
+        send("PUT", "/config/:.__GLOBAL:", "{'compatibility':'FULL'}");
+        send("PUT", "/mode/:.__GLOBAL:", "{'mode':'IMPORT'}");
+
+        assertThat(send("GET", "/config", "")).contains("FULL");
+        assertThat(send("GET", "/mode", "")).contains("IMPORT");
+        send("PUT", "/config", "{'compatibility':'NONE'}");
+        assertThat(send("DELETE", "/config", "")).contains("NONE");
+        assertThat(send("DELETE", "/config/:.__GLOBAL:", "")).contains("FULL");
+        assertThat(send("GET", "/config", "")).contains("BACKWARD");
+    }
+
+    @Test
     void aRememberedLookupEndsWithTheSettingsOfItsContexts() {
         post("/subjects/a/versions", "{'a':1,'b':2}", ",'schemaType':'JSON'");
         Runnable lookUp = () -> post("/subjects/a", "{'b':2,'a':1}", ",'schemaType':'JSON'");

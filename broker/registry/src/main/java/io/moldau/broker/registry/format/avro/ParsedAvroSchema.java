@@ -129,7 +129,7 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
             tree = JsonTrees.parse(canonicalText); // No request can be nested so deeply.
         }
         deadline.check();
-        AvroSpelling.unify(tree, normalizes);
+        AvroNotation.unify(tree, normalizes);
         return ParsedSchema.fingerprintOf(JsonTrees.sorted(tree).toString());
     }
 
@@ -144,7 +144,7 @@ public record ParsedAvroSchema(Schema schema, String canonicalText) implements P
             } catch (InvalidSchemaException _) {
                 return false;
             }
-            return AvroSpelling.hasOutline(schema, other);
+            return AvroNotation.hasOutline(schema, other);
         });
     }
 

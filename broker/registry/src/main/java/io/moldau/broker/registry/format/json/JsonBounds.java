@@ -103,7 +103,8 @@ final class JsonBounds {
 
     private void checkValues(Stream<JsonNode> allowed, List<String> rules) {
         var known =
-                allowed.map(each -> JsonValue.spelling(each, deadline)).collect(Collectors.toSet());
+                allowed.map(each -> JsonValue.canonicalText(each, deadline))
+                        .collect(Collectors.toSet());
         var missing =
                 Stream.concat(writer.having("const"), writer.having("enum"))
                         .map(JsonValue::listedIn)
@@ -116,7 +117,7 @@ final class JsonBounds {
                                                                         JsonValue.typeOf(
                                                                                 value, deadline))
                                                         && !known.contains(
-                                                                JsonValue.spelling(
+                                                                JsonValue.canonicalText(
                                                                         value, deadline)))
                                         .toList())
                         .min(Comparator.comparingInt(List::size));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @param keywords schema objects, of which only the keywords that combine no schemas count
 /// @param choices the arrays of `anyOf` and `oneOf`
-/// @param types those that a value can have; `number` stands for the numbers that are not integers
+/// @param types those that a value can have; `number` means the numbers that are not integers
 @NullMarked
 record JsonConstraints(List<JsonNode> keywords, List<JsonNode> choices, Set<String> types) {
     static final JsonConstraints NONE =

@@ -147,7 +147,7 @@ final class JsonDocuments {
                 : found;
     }
 
-    /// As in Confluent's registry, `$defs` also stands for `definitions`.
+    /// As in Confluent's registry, `$defs` also means `definitions`.
     private static @Nullable Located at(Located document, String pointer) {
         if (!pointer.isEmpty() && !pointer.startsWith("/")) {
             return null;

@@ -184,18 +184,18 @@ final class JsonEquivalence {
                         value.propertyStream().sorted(Map.Entry.comparingByKey()).toList()) {
                     append(member.getKey(), form);
                     if (member.getValue().isArray()) {
-                        append(JsonValue.spelling(member.getValue(), deadline), form);
+                        append(JsonValue.canonicalText(member.getValue(), deadline), form);
                     } else {
                         append(member.getValue(), form, linked);
                     }
                 }
             } else if (value.isArray() && !keyword.equals("const")) {
                 value.valueStream()
-                        .map(each -> JsonValue.spelling(each, deadline))
+                        .map(each -> JsonValue.canonicalText(each, deadline))
                         .sorted()
                         .forEach(each -> append(each, form));
             } else {
-                append(JsonValue.spelling(value, deadline), form);
+                append(JsonValue.canonicalText(value, deadline), form);
             }
             form.append('}');
         }

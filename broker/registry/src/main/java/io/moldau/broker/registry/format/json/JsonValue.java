@@ -29,7 +29,7 @@ final class JsonValue {
                 : schema.has("enum") ? schema.get("enum").valueStream().toList() : null;
     }
 
-    /// `number` stands for the numbers that are not integers.
+    /// `number` means the numbers that are not integers.
     static String typeOf(JsonNode value, Deadline deadline) {
         deadline.step();
         if (isFinite(value)) {
@@ -41,7 +41,7 @@ final class JsonValue {
     }
 
     /// Returns a text that only equal values share.
-    static String spelling(JsonNode value, Deadline deadline) {
+    static String canonicalText(JsonNode value, Deadline deadline) {
         var text =
                 isFinite(value)
                         ? stripped(value, deadline).toString()

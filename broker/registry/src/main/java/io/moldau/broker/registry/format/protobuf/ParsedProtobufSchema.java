@@ -131,7 +131,7 @@ public final class ParsedProtobufSchema implements ParsedSchema {
         return names.isEmpty();
     }
 
-    /// A text does not spell the fields of a map, or the field of a group.
+    /// A text does not declare the fields of a map, or the field of a group.
     private static void addMembers(
             List<Descriptor> messages, List<EnumDescriptor> enums, Set<String> names) {
         enums.forEach(type -> type.getValues().forEach(each -> names.add(each.getName())));

@@ -189,7 +189,7 @@ record ProtoDeclarations(@Nullable ProtoOptions options) {
         }
     }
 
-    /// Removes an option that stands for a keyword of the editions.
+    /// Removes an option that represents a keyword of the editions.
     private static List<OptionElement> without(String keyword, List<OptionElement> elements) {
         return elements.stream()
                 .filter(each -> each.isParenthesized() || !each.getName().equals(keyword))

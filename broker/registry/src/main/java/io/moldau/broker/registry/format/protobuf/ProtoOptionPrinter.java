@@ -62,7 +62,7 @@ final class ProtoOptionPrinter {
         return lines;
     }
 
-    /// One byte of a descriptor can stand for a long name.
+    /// One byte of a descriptor can refer to a long name.
     private String counted(String text) {
         chars += text.length();
         ProtoWriter.checkLength(chars);

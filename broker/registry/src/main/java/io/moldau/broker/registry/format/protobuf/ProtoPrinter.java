@@ -244,7 +244,7 @@ final class ProtoPrinter {
         return named == null || named.equals(field.getMessageType());
     }
 
-    /// Returns whether `map<K, V>` can stand for the type.
+    /// Returns whether `map<K, V>` can express the type.
     private static boolean isEntry(Descriptor type) {
         var fields = type.getFields();
         return fields.size() == 2

@@ -12,10 +12,10 @@ import org.jspecify.annotations.NullMarked;
 /// Removes the differences between canonical texts that do not count, other than the order of
 /// members.
 @NullMarked
-final class AvroSpelling {
+final class AvroNotation {
     private static final Set<String> FRACTIONS = Set.of("float", "double");
 
-    private AvroSpelling() {}
+    private AvroNotation() {}
 
     private static boolean isRecord(JsonNode type) {
         var kind = type.path("type").asText();

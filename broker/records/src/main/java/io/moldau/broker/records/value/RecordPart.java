@@ -1,10 +1,13 @@
-package io.moldau.broker.records.codec;
+package io.moldau.broker.records.value;
 
 import io.moldau.broker.admin.model.SchemaModel.PartSubjects;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
+import io.moldau.broker.validation.rule.ValidationRule;
+import io.moldau.broker.validation.rule.ValidationRule.Strategy;
 import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
 
 /// The parts of a record that have a format.
 public enum RecordPart {
@@ -23,6 +26,11 @@ public enum RecordPart {
 
     public PartSubjects of(TopicSubjects subjects) {
         return this == KEY ? subjects.key() : subjects.value();
+    }
+
+    /// Returns null if the rule does not validate this part.
+    public @Nullable Strategy strategyIn(ValidationRule rule) {
+        return this == KEY ? rule.key() : rule.value();
     }
 
     public boolean hasSchemaHeader(List<Header> headers) {

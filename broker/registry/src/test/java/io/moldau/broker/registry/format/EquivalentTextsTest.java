@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Which Avro and JSON schemas count as equal, and which irregular ones are accepted.
-class SpellingTest {
+class EquivalentTextsTest {
     private static final String RECORD = "{'type':'record','name':'R','fields':[%s]}";
     private static final String ENUM =
             "{'type':'enum','name':'E','symbols':['A'],'p':{'a':1,'b':2}}";
