@@ -196,7 +196,7 @@ public final class FeatureDecisions {
             return levelTooLow("Recording or accepting the differences of a link requires");
         }
         if (command instanceof ChangeLink(var change)
-                && (change.hasPair() || change.getCreate().hasPair())
+                && (change.hasPair() || change.hasReportRewinds() || change.getCreate().hasPair())
                 && !image.supports(FeatureLevel.STANDBY_PAIRS)) {
             return levelTooLow("A standby cluster requires");
         }

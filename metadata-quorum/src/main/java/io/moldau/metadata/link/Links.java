@@ -26,8 +26,12 @@ import org.pcollections.PMap;
 /// @param earlyProducerIdEnd the producer IDs below this one were allocated before the cluster's
 ///   first link, so copied batches may have the same IDs
 public record Links(
-        PMap<String, Link> links, PMap<String, LinkedTopic> topics, long earlyProducerIdEnd) {
-    public static final Links EMPTY = new Links(HashTreePMap.empty(), HashTreePMap.empty(), 0);
+        PMap<String, Link> links,
+        PMap<String, LinkedTopic> topics,
+        long earlyProducerIdEnd,
+        RewindTable rewinds) {
+    public static final Links EMPTY =
+            new Links(HashTreePMap.empty(), HashTreePMap.empty(), 0, RewindTable.EMPTY);
 
     /// A cluster that has had a link allocates producer IDs above this one. Other clusters count
     /// from 0 and do not reach it.
@@ -140,11 +144,15 @@ public record Links(
     }
 
     public Links with(Link link) {
-        return new Links(links.plus(link.getName(), link), topics, earlyProducerIdEnd);
+        return new Links(links.plus(link.getName(), link), topics, earlyProducerIdEnd, rewinds);
     }
 
     public Links with(LinkedTopic topic) {
-        return new Links(links, topics.plus(topic.getName(), topic), earlyProducerIdEnd);
+        return new Links(links, topics.plus(topic.getName(), topic), earlyProducerIdEnd, rewinds);
+    }
+
+    public Links with(RewindTable changed) {
+        return new Links(links, topics, earlyProducerIdEnd, changed);
     }
 
     /// Removes a link. Its promoted topics are remembered only while the check for early producer
@@ -164,7 +172,7 @@ public record Links(
                                             .setPromotedEpoch(topic.getPromotedEpoch())
                                             .build());
         }
-        return new Links(links.minus(name), remaining, earlyProducerIdEnd);
+        return new Links(links.minus(name), remaining, earlyProducerIdEnd, rewinds.withoutPair());
     }
 
     /// Handles the deletion of a topic. The link copies it again unless it was promoted.
@@ -174,7 +182,7 @@ public record Links(
             return this;
         }
         return isCopy(topic) || topic.getLink().isEmpty()
-                ? new Links(links, topics.minus(name), earlyProducerIdEnd)
+                ? new Links(links, topics.minus(name), earlyProducerIdEnd, rewinds)
                 : with(
                         LinkedTopic.newBuilder()
                                 .setName(name)
@@ -188,11 +196,17 @@ public record Links(
                 .addAllLinks(new TreeMap<>(links).values())
                 .addAllTopics(new TreeMap<>(topics).values())
                 .setEarlyProducerIdEnd(earlyProducerIdEnd)
+                .addAllRewinds(rewinds.sorted())
                 .build();
     }
 
     public static Links of(LinksSnapshot snapshot) {
-        var restored = new Links(EMPTY.links, EMPTY.topics, snapshot.getEarlyProducerIdEnd());
+        var restored =
+                new Links(
+                        EMPTY.links,
+                        EMPTY.topics,
+                        snapshot.getEarlyProducerIdEnd(),
+                        RewindTable.of(snapshot.getRewindsList()));
         for (var link : snapshot.getLinksList()) {
             restored = restored.with(link);
         }

@@ -126,7 +126,7 @@ public enum RequiredRole {
                     LINK_CONTROLLER;
             case FAIL_TOPIC -> LINK_CONTROLLER_OR_LEADER;
             case REPORT_UNWRITTEN -> PARTITION_LEADER;
-            case RAISE_LEADER_EPOCH, REPORT_PROGRESS, PAIR -> OWN_EPOCH;
+            case RAISE_LEADER_EPOCH, REPORT_PROGRESS, REPORT_REWINDS, PAIR -> OWN_EPOCH;
             case CREATE,
                     ALTER,
                     DELETE,

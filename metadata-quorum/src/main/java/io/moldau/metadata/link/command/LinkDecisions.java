@@ -51,6 +51,9 @@ public final class LinkDecisions {
                     ? new PairCreation(change.getLink(), change.getCreate(), image).decide()
                     : create(change.getLink(), change.getCreate(), image);
         }
+        if (change.hasReportRewinds()) {
+            return new RewindDecisions(image).report(change.getReportRewinds());
+        }
         var link = image.links().link(change.getLink());
         return link == null
                 ? invalid(image, "There is no link %s.".formatted(change.getLink()))
@@ -92,7 +95,8 @@ public final class LinkDecisions {
                                     link, change.getFencesCheckedMs()),
                             image);
             case PAIR -> new PairDecisions(link, change.getPair(), image).decide();
-            case CREATE, KIND_NOT_SET -> invalid(image, "The link command is not supported.");
+            case CREATE, REPORT_REWINDS, KIND_NOT_SET ->
+                    invalid(image, "The link command is not supported.");
         };
     }
 
@@ -121,7 +125,7 @@ public final class LinkDecisions {
         if (nextProducerId < Links.PRODUCER_ID_FLOOR) {
             long range = Math.floorMod(command.getSeed(), PRODUCER_ID_RANGES);
             edit.nextProducerId(Links.PRODUCER_ID_FLOOR + range * PRODUCER_ID_RANGE_SIZE);
-            links = new Links(links.links(), links.topics(), nextProducerId);
+            links = new Links(links.links(), links.topics(), nextProducerId, links.rewinds());
         }
         var link =
                 Link.newBuilder()

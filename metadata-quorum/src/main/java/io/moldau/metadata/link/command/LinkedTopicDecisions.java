@@ -218,7 +218,7 @@ final class LinkedTopicDecisions {
         return name == null ? null : image.links().topic(name);
     }
 
-    private static @Nullable Uuid parseId(String topicId) {
+    static @Nullable Uuid parseId(String topicId) {
         try {
             return Uuid.fromString(topicId);
         } catch (IllegalArgumentException _) {

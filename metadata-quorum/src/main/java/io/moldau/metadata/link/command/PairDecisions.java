@@ -28,6 +28,10 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         if (!change.hasObserve() && change.getEpoch() != own().getEpoch()) {
             return stale();
         }
+        if ((change.hasEndPromotion() || change.hasEndFailback())
+                && image.links().rewinds().isSaving()) {
+            return invalid(image, "Records are still being saved.");
+        }
         return switch (change.getKindCase()) {
             case OBSERVE -> observe(change.getObserve());
             case BEGIN_HANDOVER -> beginHandover(change.getBeginHandover());
@@ -40,6 +44,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case END_FAILBACK -> endFailback();
             case ADOPT_TOPICS -> PairTopics.adopt(link, change.getAdoptTopics(), image);
             case LEAVE -> leave();
+            case BEGIN_REWINDS -> new RewindDecisions(image).begin(link, change);
             case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }

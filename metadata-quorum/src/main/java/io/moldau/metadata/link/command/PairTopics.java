@@ -37,7 +37,11 @@ final class PairTopics {
     static Decision close(Link.Builder link, ClusterImage image) {
         var before = image.links();
         var links =
-                new Links(before.links(), Links.EMPTY.topics(), before.earlyProducerIdEnd())
+                new Links(
+                                before.links(),
+                                Links.EMPTY.topics(),
+                                before.earlyProducerIdEnd(),
+                                before.rewinds())
                         .with(link.setPromoted(false).setPaused(false).build());
         for (var topic : image.topics()) {
             if (!Topic.isInternal(topic.name())) {

@@ -1,0 +1,200 @@
+package io.moldau.metadata.link.command;
+
+import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.link.command.LinkDecisions.invalid;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.decision.Decision;
+import io.moldau.metadata.decision.TopicEdit;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.metadata.link.RewindTable;
+import io.moldau.proto.link.BeginRewinds;
+import io.moldau.proto.link.Link;
+import io.moldau.proto.link.PairChange;
+import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.ReportRewinds;
+import io.moldau.proto.link.Rewind;
+import io.moldau.proto.link.Rewind.Stage;
+import io.moldau.proto.link.RewindTarget;
+import io.moldau.proto.link.RewindTask;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/// Applies one command for rewinds; see `rewind.proto`.
+@NullMarked
+final class RewindDecisions {
+    private final ClusterImage image;
+    private final Map<Uuid, TopicEdit> topics = new HashMap<>();
+    private RewindTable table;
+
+    RewindDecisions(ClusterImage image) {
+        this.image = image;
+        this.table = image.links().rewinds();
+    }
+
+    Decision begin(Link link, PairChange change) {
+        if (!Pairs.is(link, PairRole.REJOINING) && !Pairs.is(link, PairRole.PROMOTING)) {
+            return invalid(image, "The role of the cluster has changed.");
+        }
+        table = table.without(rewind -> isObsolete(rewind, change.getEpoch()));
+        for (var entry : change.getBeginRewinds().getEntriesList()) {
+            var target = entry.getTarget();
+            if (partitionOf(entry.getTopicId(), entry.getPartition()) == null) {
+                return invalid(image, "The partition does not exist.");
+            }
+            if (target.getSaveFrom() < 0
+                    || target.getTruncateTo() < 0
+                    || (truncates(target) && target.getTruncateTo() > target.getSaveFrom())) {
+                return invalid(image, "The offsets of the rewind are invalid.");
+            }
+            begin(entry, change);
+        }
+        return result();
+    }
+
+    private boolean isObsolete(Rewind rewind, long pairEpoch) {
+        var id = Uuid.fromString(rewind.getTopicId());
+        return (image.topic(id) == null && !image.trash().contains(id))
+                || (rewind.getPairEpoch() != pairEpoch
+                        && !RewindTable.isSaving(rewind)
+                        && rewind.getUntruncatedCount() == 0);
+    }
+
+    /// A rewind that is still saving keeps its target. The controller repeats its request.
+    private void begin(BeginRewinds.Entry entry, PairChange change) {
+        var previous =
+                Objects.requireNonNullElse(
+                        table.get(Uuid.fromString(entry.getTopicId()), entry.getPartition()),
+                        Rewind.newBuilder().setPairEpoch(-1).setStage(Stage.CANCELLED).build());
+        boolean isSameEpoch = previous.getPairEpoch() == change.getEpoch();
+        if (RewindTable.isSaving(previous)
+                || (isSameEpoch && previous.getTask().getTarget().equals(entry.getTarget()))) {
+            return;
+        }
+        long id = Math.max(change.getTimeMs(), previous.getTask().getId() + 1);
+        advance(
+                Rewind.newBuilder()
+                        .setTopicId(entry.getTopicId())
+                        .setPartition(entry.getPartition())
+                        .setPairEpoch(change.getEpoch())
+                        .setTask(RewindTask.newBuilder().setId(id).setTarget(entry.getTarget()))
+                        .setEarlierSavedRecords(
+                                isSameEpoch
+                                        ? previous.getEarlierSavedRecords()
+                                                + previous.getSavedRecords()
+                                        : 0)
+                        .putAllUntruncated(previous.getUntruncatedMap()));
+    }
+
+    Decision report(ReportRewinds command) {
+        for (var entry : command.getEntriesList()) {
+            var id = LinkedTopicDecisions.parseId(entry.getTopicId());
+            var rewind = id == null ? null : table.get(id, entry.getPartition());
+            if (rewind != null) {
+                advance(withReport(rewind, command.getNodeId(), entry));
+            }
+        }
+        return result();
+    }
+
+    private static Rewind.Builder withReport(Rewind rewind, int nodeId, ReportRewinds.Entry entry) {
+        var changed = rewind.toBuilder();
+        var task = entry.getTask();
+        boolean saves = RewindTable.isSaving(rewind) && task.equals(rewind.getTask());
+        boolean truncates = task.equals(rewind.getUntruncatedMap().get(nodeId));
+        if (entry.hasProblem() && (saves || truncates)) {
+            changed.putProblems(nodeId, entry.getProblem());
+        } else if (entry.hasSaved() && saves) {
+            var savedBy = new TreeSet<>(rewind.getSavedByList());
+            savedBy.add(nodeId);
+            changed.clearSavedBy()
+                    .addAllSavedBy(savedBy)
+                    .setSavedRecords(
+                            Math.max(rewind.getSavedRecords(), entry.getSaved().getRecords()))
+                    .setCompacted(rewind.getCompacted() || entry.getSaved().getCompacted())
+                    .removeProblems(nodeId);
+        } else if (entry.hasTruncated() && truncates) {
+            changed.removeUntruncated(nodeId).removeProblems(nodeId);
+            if (task.getId() == rewind.getTask().getId()) {
+                changed.setSavedRecords(Math.max(rewind.getSavedRecords(), entry.getTruncated()));
+            }
+        }
+        return changed;
+    }
+
+    /// Stores the rewind, and ends its first stage if the in-sync replicas have saved their
+    /// records. Every other replica saves its own before it truncates them.
+    private void advance(Rewind.Builder rewind) {
+        if (rewind.getStage() == Stage.SAVING) {
+            var partition = partitionOf(rewind.getTopicId(), rewind.getPartition());
+            if (partition == null) {
+                rewind.setStage(Stage.CANCELLED).clearProblems();
+            } else if (rewind.getSavedByList().containsAll(partition.isr())) {
+                beginTruncation(rewind, partition);
+            }
+        }
+        table = table.with(rewind.build());
+    }
+
+    private void beginTruncation(Rewind.Builder rewind, PartitionImage partition) {
+        var target = rewind.getTask().getTarget();
+        if (!truncates(target)) {
+            if (!rewind.getSavedByList().isEmpty()) {
+                rewind.setStage(Stage.TRUNCATING)
+                        .setTruncatedTo(target.getTruncateTo())
+                        .clearProblems();
+            }
+            return;
+        }
+        long offset = rewind.getCompacted() ? 0 : target.getTruncateTo();
+        rewind.clearProblems();
+        if (offset < target.getSaveFrom() && !copiesAgain()) {
+            rewind.setStage(Stage.CANCELLED);
+            return;
+        }
+        rewind.setStage(Stage.TRUNCATING).setTruncatedTo(offset);
+        for (int nodeId : partition.replicas()) {
+            var task = rewind.getUntruncatedOrDefault(nodeId, rewind.getTask()).toBuilder();
+            task.getTargetBuilder()
+                    .setTruncateTo(Math.min(offset, task.getTarget().getTruncateTo()));
+            rewind.putUntruncated(nodeId, task.build());
+        }
+        var id = Uuid.fromString(rewind.getTopicId());
+        topics.computeIfAbsent(id, _ -> new TopicEdit(Objects.requireNonNull(image.topic(id))))
+                .set(
+                        rewind.getPartition(),
+                        partition.withEpochs(
+                                partition.leaderEpoch() + 1, partition.partitionEpoch() + 1));
+    }
+
+    /// Records that are removed without being saved must come back from the peer.
+    private boolean copiesAgain() {
+        var link = image.links().pairLink();
+        return link != null && Pairs.is(link, PairRole.REJOINING);
+    }
+
+    private static boolean truncates(RewindTarget target) {
+        return target.getTruncateTo() != RewindTable.NO_TRUNCATION;
+    }
+
+    private @Nullable PartitionImage partitionOf(String topicId, int partition) {
+        var id = LinkedTopicDecisions.parseId(topicId);
+        var topic = id == null ? null : image.topic(id);
+        return topic == null || !topic.hasPartition(partition)
+                ? null
+                : topic.partitions().get(partition);
+    }
+
+    private Decision result() {
+        var edit = new ImageEdit(image).links(image.links().with(table));
+        topics.values().forEach(topic -> edit.put(topic.build()));
+        return done(edit.build());
+    }
+}
