@@ -39,6 +39,12 @@ public interface MetadataStore {
         return 7_000;
     }
 
+    /// Returns the rejection of a client's command because this node of a pair accepts no writes,
+    /// or null. It precedes every other rejection, so `validateOnly` must check it first.
+    default Outcome.@Nullable Rejected checkFence(MetadataCommand command) {
+        return null;
+    }
+
     /// Counts commands against the limits that [#submit] enforces, without submitting them.
     interface LimitCheck {
         /// Returns null if the command fits beside those that were added before. Not thread-safe.

@@ -25,11 +25,13 @@ import org.pcollections.PMap;
 /// @param topics the linked topics by name
 /// @param earlyProducerIdEnd the producer IDs below this one were allocated before the cluster's
 ///   first link, so copied batches may have the same IDs
+/// @param pairLink the link of this cluster's pair, or null. Such a link is the cluster's only one
 public record Links(
         PMap<String, Link> links,
         PMap<String, LinkedTopic> topics,
         long earlyProducerIdEnd,
-        RewindTable rewinds) {
+        RewindTable rewinds,
+        @Nullable Link pairLink) {
     public static final Links EMPTY =
             new Links(HashTreePMap.empty(), HashTreePMap.empty(), 0, RewindTable.EMPTY);
 
@@ -40,12 +42,19 @@ public record Links(
     /// The producer ID with which a reversed link writes to its source. No cluster allocates it.
     public static final long REVERSE_PRODUCER_ID = 1L << 62;
 
+    public Links(
+            PMap<String, Link> links,
+            PMap<String, LinkedTopic> topics,
+            long earlyProducerIdEnd,
+            RewindTable rewinds) {
+        this(links, topics, earlyProducerIdEnd, rewinds, pairLinkOf(links));
+    }
+
     public @Nullable Link link(String name) {
         return links.get(name);
     }
 
-    /// Returns the link of this cluster's pair, or null. Such a link is the cluster's only one.
-    public @Nullable Link pairLink() {
+    private static @Nullable Link pairLinkOf(PMap<String, Link> links) {
         var only = links.size() == 1 ? links.values().iterator().next() : null;
         return only != null && only.hasPair() ? only : null;
     }

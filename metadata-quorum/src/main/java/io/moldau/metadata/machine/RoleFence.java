@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class RoleFence {
     private RoleFence() {}
 
-    /// Checks that a command of the log has the role that it [requires][RequiredRole], and that the
-    /// role has not ended.
+    /// Checks that a command of the log has the role that it [requires][RequiredRole], that the
+    /// role has not ended, and that the cluster's [role in a pair][PairFence] allows the command.
     ///
     /// @param term the Raft term of the command's log entry
     public static @Nullable Rejected check(
@@ -36,7 +36,11 @@ public final class RoleFence {
                                     RequiredRole.of(command),
                                     submitted.role()));
         }
-        return check(submitted.role(), image, term);
+        var rejection = check(submitted.role(), image, term);
+        var pairLink = image.links().pairLink();
+        return rejection != null || pairLink == null
+                ? rejection
+                : PairFence.check(pairLink, submitted.role(), command, image);
     }
 
     /// Checks the role that is part of the command itself, at every feature level.

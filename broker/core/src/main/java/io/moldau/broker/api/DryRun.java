@@ -12,12 +12,14 @@ import org.jspecify.annotations.NullMarked;
 /// Thread-safe.
 @NullMarked
 public final class DryRun {
+    private final MetadataStore store;
     private final MetadataStore.LimitCheck limits;
     private ClusterImage image;
 
-    DryRun(ClusterImage image, MetadataStore.LimitCheck limits) {
+    DryRun(ClusterImage image, MetadataStore store) {
         this.image = image;
-        this.limits = limits;
+        this.store = store;
+        this.limits = store.newLimitCheck();
     }
 
     /// Returns the image with the commands that have been applied.
@@ -26,6 +28,10 @@ public final class DryRun {
     }
 
     public synchronized Outcome apply(MetadataCommand command) {
+        var fenced = store.checkFence(command);
+        if (fenced != null) {
+            return fenced;
+        }
         var decision = MetadataMachine.decide(command, image);
         var rejection =
                 decision.outcome() instanceof Outcome.Rejected invalid

@@ -46,12 +46,12 @@ public final class MetadataAccess {
     }
 
     public DryRun dryRun() {
-        return new DryRun(image(), store.newLimitCheck());
+        return new DryRun(image(), store);
     }
 
     /// Like [#dryRun()], for commands that place replicas.
     public DryRun placementDryRun() {
-        return new DryRun(BrokerOnlyPlacement.brokersOf(image()), store.newLimitCheck());
+        return new DryRun(BrokerOnlyPlacement.brokersOf(image()), store);
     }
 
     /// See [MetadataStore#hasLeader()].

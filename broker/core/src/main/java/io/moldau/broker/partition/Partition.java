@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.broker.partition.append.AppendGate;
 import io.moldau.broker.partition.append.AppendOptions;
 import io.moldau.broker.partition.append.AppendTarget;
@@ -73,6 +74,7 @@ public final class Partition implements MovableLog, AppendTarget {
             TopicTraffic traffic,
             Supplier<LogConfig> config,
             Supplier<ClusterImage> image,
+            WriteGate writeGate,
             Supplier<@Nullable RemoteLogs> remoteLogs,
             PartitionView view,
             Consumer<Partition> onMoved) {
@@ -90,6 +92,7 @@ public final class Partition implements MovableLog, AppendTarget {
                         context,
                         listener -> new Replica(context, logManager, config, listener, view),
                         image,
+                        writeGate,
                         remoteLogs,
                         indexEntry,
                         traffic,

@@ -55,8 +55,9 @@ public final class RecordDeleter {
     public void delete(long offset, int timeoutMs, Consumer<RecordDeletionResult> callback) {
         pendingCut.run();
         var state = tier.state();
-        if (linkCheck.isCopy()) {
-            callback.accept(RecordDeletionResult.failed(Errors.POLICY_VIOLATION));
+        var rejection = linkCheck.checkChange();
+        if (rejection != null) {
+            callback.accept(RecordDeletionResult.failed(rejection.error()));
         } else if (state == null || !replica.isLeader()) {
             respond(deleteLocally(offset), timeoutMs, callback);
         } else {

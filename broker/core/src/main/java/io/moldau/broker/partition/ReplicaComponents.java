@@ -1,5 +1,6 @@
 package io.moldau.broker.partition;
 
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.broker.partition.append.AppendsAwaitingLeadership;
 import io.moldau.broker.partition.append.FirstBatchCheck;
 import io.moldau.broker.partition.append.LeaderAppender;
@@ -43,6 +44,7 @@ final class ReplicaComponents implements ReplicaListener {
             ReplicaContext context,
             Function<ReplicaListener, Replica> newReplica,
             Supplier<ClusterImage> image,
+            WriteGate writeGate,
             Supplier<@Nullable RemoteLogs> remoteLogs,
             PartitionIndexEntry indexEntry,
             TopicTraffic traffic,
@@ -55,7 +57,7 @@ final class ReplicaComponents implements ReplicaListener {
         this.firstBatches = new FirstBatchCheck(context.clock());
         this.transactionAppender =
                 new TransactionAppender(context, replica, image, pendingCut, firstBatches);
-        this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image);
+        this.linkCheck = new LinkWriteCheck(context.name().topic(), replica, image, writeGate);
         this.appender =
                 new LeaderAppender(context, replica, transactionAppender, linkCheck, firstBatches);
         this.tier = new PartitionTier(replica, remoteLogs);

@@ -1,6 +1,7 @@
 package io.moldau.broker.partition;
 
 import io.moldau.broker.disk.DataDir;
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.broker.partition.append.AppendScheduler;
 import io.moldau.broker.replica.LogRemoval;
 import io.moldau.broker.replica.PartitionView;
@@ -65,6 +66,7 @@ public final class ReplicaManager {
     private final PartitionIndex index = new PartitionIndex();
     private final NodeTraffic traffic = new NodeTraffic();
     private volatile ReplicationPeers peers = ReplicationPeers.NONE;
+    private volatile WriteGate writeGate;
     private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
     private volatile @Nullable Set<PartitionId> remainingLeaderships;
     private volatile OffsetsTopicCopy offsetsTopic = OffsetsTopicCopy.NONE;
@@ -92,6 +94,7 @@ public final class ReplicaManager {
         this.configOf = configOf;
         this.minInsyncReplicasIn = minInsyncReplicasIn;
         this.clock = clock;
+        this.writeGate = new WriteGate(clock);
         this.appendScheduler = new AppendScheduler(shards.all().size(), clock);
     }
 
@@ -158,6 +161,11 @@ public final class ReplicaManager {
 
     private boolean isLocalReplica(PartitionImage partition) {
         return partition.replicas().contains(nodeId);
+    }
+
+    /// Must be called before the first image.
+    public void setWriteGate(WriteGate gate) {
+        writeGate = gate;
     }
 
     /// Sets the quotas for out-of-sync replicas. Must be called before [ReplicationService] starts.
@@ -345,6 +353,7 @@ public final class ReplicaManager {
                 traffic.of(name.topic()),
                 () -> configOf(name, topicId),
                 this::image,
+                writeGate,
                 () -> remoteLogs,
                 view,
                 this::handOver);

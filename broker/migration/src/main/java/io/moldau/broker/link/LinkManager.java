@@ -4,6 +4,7 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.copy.LinkWorker;
 import io.moldau.broker.link.copy.LinkedTopicStats;
 import io.moldau.broker.link.peer.PeerMonitor;
+import io.moldau.broker.link.peer.WriteGateRenewer;
 import io.moldau.broker.link.sync.LinkController;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.metadata.ClusterImage;
@@ -39,10 +40,12 @@ public final class LinkManager implements ImageListener, AutoCloseable {
             LinkWorker worker,
             LinkController controller,
             PeerMonitor monitor,
+            WriteGateRenewer renewer,
             List<Thread> threads) {
         void stop() {
             worker.stop();
             controller.stop();
+            renewer.stop();
             monitor.stop();
         }
     }
@@ -99,13 +102,16 @@ public final class LinkManager implements ImageListener, AutoCloseable {
         var worker = new LinkWorker(context, replicaManager);
         var controller = new LinkController(context, controllerRole);
         var monitor = new PeerMonitor(context);
+        var renewer = new WriteGateRenewer(context, monitor);
         var threads = Thread.ofPlatform().daemon(true);
         return new Running(
                 worker,
                 controller,
                 monitor,
+                renewer,
                 List.of(
                         threads.name("link-" + name + "-peer").start(monitor),
+                        threads.name("link-" + name + "-gate").start(renewer),
                         threads.name("link-" + name).start(worker),
                         threads.name("link-" + name + "-controller").start(controller)));
     }

@@ -43,6 +43,9 @@ public final class LinkService {
 
     private LinkResponse run(LinkContext context, LinkRequest request) {
         try {
+            if (request.hasPeer()) {
+                new PeerOperations(context).beforeBarrier(request.getPeer());
+            }
             context.awaitCurrentImage();
             return dispatch(context, request).setNowMs(context.clock().wallMs()).build();
         } catch (LinkException e) {

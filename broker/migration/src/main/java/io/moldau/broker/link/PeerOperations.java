@@ -12,6 +12,14 @@ import org.jspecify.annotations.NullMarked;
 /// The requests of the other cluster of a pair. They block.
 @NullMarked
 record PeerOperations(LinkContext link) {
+    /// Stops this node's writes if the sender was promoted, even while the quorum is unavailable.
+    void beforeBarrier(PeerRequest request) {
+        var current = link.link();
+        if (current != null && current.getSourceClusterId().equals(request.getClusterId())) {
+            link.onPeerState(request.getState());
+        }
+    }
+
     LinkResponse.Builder handle(PeerRequest request) throws LinkException {
         var before = link.link();
         if (before != null && isReplacedPrimary(before, request)) {

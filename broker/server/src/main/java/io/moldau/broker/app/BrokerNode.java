@@ -32,6 +32,7 @@ import io.moldau.broker.metrics.RemoteStats;
 import io.moldau.broker.net.BindFailedException;
 import io.moldau.broker.net.BoundListener;
 import io.moldau.broker.net.SocketServer;
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.stall.StalledDiskHandler;
 import io.moldau.broker.storage.LogManager;
@@ -476,6 +477,7 @@ public final class BrokerNode implements AutoCloseable {
                 clock,
                 memory,
                 new MetadataMemory(quorum, clusterMemory, Futures.BACKGROUND_EXECUTOR, clock),
+                new WriteGate(clock),
                 components,
                 failure,
                 expectsRestore);

@@ -35,7 +35,8 @@ final class LinkSubsystem implements Subsystem {
                                         quorum,
                                         metadata::submit,
                                         settings::current,
-                                        node.clock()),
+                                        node.clock(),
+                                        node.writeGate()),
                         replicaManager,
                         quorum::controllerRole);
         this.service = new LinkService(replicaManager);
@@ -71,7 +72,8 @@ final class LinkSubsystem implements Subsystem {
                                 ? auditor.submitForLinkDeletion(actor, name, command, metadata)
                                 : metadata.submitAndPropagate(command),
                 node.settings()::current,
-                node.clock());
+                node.clock(),
+                node.writeGate());
     }
 
     @Override

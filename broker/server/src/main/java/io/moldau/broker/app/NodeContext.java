@@ -6,6 +6,7 @@ import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.limits.LimitedStore;
 import io.moldau.broker.limits.MetadataMemory;
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
 import io.moldau.env.MemoryBudget;
@@ -30,6 +31,7 @@ record NodeContext(
         Clock clock,
         MemoryBudget memory,
         MetadataMemory metadataMemory,
+        WriteGate writeGate,
         Components components,
         CompletableFuture<String> failure,
         boolean expectsRestore) {
@@ -37,7 +39,7 @@ record NodeContext(
 
     /// Returns the quorum for commands that clients cause.
     MetadataStore limitedStore() {
-        return new LimitedStore(quorum, settings::current, metadataMemory);
+        return new LimitedStore(quorum, settings::current, metadataMemory, writeGate);
     }
 
     int nodeId() {

@@ -163,6 +163,7 @@ final class StorageSubsystem implements Subsystem {
                         node.clock(),
                         settings::logConfig,
                         PartitionRules::minIsrOf);
+        replicaManager.setWriteGate(node.writeGate());
         replicaManager.setQuotas(
                 new ReplicationQuotas(
                         settings::overridesOf,

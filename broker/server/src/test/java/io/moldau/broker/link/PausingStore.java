@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
@@ -75,7 +76,8 @@ public final class PausingStore implements MetadataStore {
                 this,
                 this::submit,
                 () -> BrokerConfig.load(SettingSources.of(Map.of())),
-                Clock.system());
+                Clock.system(),
+                new WriteGate(Clock.system()));
     }
 
     @Override

@@ -45,6 +45,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case ADOPT_TOPICS -> PairTopics.adopt(link, change.getAdoptTopics(), image);
             case LEAVE -> leave();
             case BEGIN_REWINDS -> new RewindDecisions(image).begin(link, change);
+            case UNANSWERED -> recordUnanswered();
             case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }
@@ -64,6 +65,12 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         return Pairs.isFencedBy(own(), peer)
                 ? put(inRole(informed, PairRole.FENCED, peer.getEpoch()), image)
                 : put(informed, image);
+    }
+
+    private Decision recordUnanswered() {
+        var recorded = link.toBuilder();
+        recorded.getPairBuilder().setUnansweredMs(change.getTimeMs());
+        return put(recorded, image);
     }
 
     private Decision beginHandover(Handover handover) {

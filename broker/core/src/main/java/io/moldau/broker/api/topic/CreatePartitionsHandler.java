@@ -55,7 +55,8 @@ public record CreatePartitionsHandler(MetadataAccess metadata)
 
     private CompletableFuture<CreatePartitionsTopicResult> addPartitions(
             CreatePartitionsTopic requested, @Nullable DryRun dryRun, MutationQuota quota) {
-        if (metadata.image().links().isCopy(requested.name())) {
+        var links = metadata.image().links();
+        if (links.pairLink() == null && links.isCopy(requested.name())) {
             return CompletableFuture.completedFuture(
                     topicError(
                             requested.name(),

@@ -1,5 +1,6 @@
 package io.moldau.broker.partition.append;
 
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.broker.replica.Replica;
 import io.moldau.log.AppendResult;
 import io.moldau.log.PartitionLog;
@@ -8,15 +9,18 @@ import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.WriteRefusal;
 import io.moldau.proto.link.LinkedTopic;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Rejects the writes to a partition that a cluster link does not allow, and writes the markers of
-/// a reversed link. Confined to the partition's shard thread.
-public record LinkWriteCheck(String topicName, Replica replica, Supplier<ClusterImage> image) {
+/// Rejects the writes to a partition that a cluster link or the role in a pair does not allow, and
+/// writes the markers of a reversed link. Confined to the partition's shard thread.
+public record LinkWriteCheck(
+        String topicName, Replica replica, Supplier<ClusterImage> image, WriteGate gate) {
     /// Returns true if only the link may change the log. That excludes markers and retention too.
     public boolean isCopy() {
         var current = image.get();
@@ -33,6 +37,11 @@ public record LinkWriteCheck(String topicName, Replica replica, Supplier<Cluster
     /// Returns the rejection of a producer's batch, or null if the link allows it.
     @Nullable AppendResult check(ByteBuffer records) {
         var links = image.get().links();
+        var refusal = refusalOf(links);
+        if (refusal != null) {
+            // The producer keeps its sequence, and asks for the leader again.
+            return AppendResult.Rejected.of(Errors.LEADER_NOT_AVAILABLE, refusal.message());
+        }
         var topic = links.topic(topicName);
         if (topic == null) {
             return null;
@@ -56,6 +65,22 @@ public record LinkWriteCheck(String topicName, Replica replica, Supplier<Cluster
         return checkProducerId(records, links.earlyProducerIdEnd(), topic.getPromotedEpoch());
     }
 
+    /// Returns the rejection of a client's change that is not a batch, or null.
+    public AppendResult.@Nullable Rejected checkChange() {
+        var current = image.get();
+        var refusal = current == null ? null : refusalOf(current.links());
+        if (refusal != null) {
+            var error = refusal.isBrief() ? Errors.LEADER_NOT_AVAILABLE : Errors.POLICY_VIOLATION;
+            return AppendResult.Rejected.of(error, refusal.message());
+        }
+        return isCopy() ? readOnly() : null;
+    }
+
+    private @Nullable WriteRefusal refusalOf(Links links) {
+        var link = links.pairLink();
+        return link == null || Topic.isInternal(topicName) ? null : gate.check(link);
+    }
+
     /// Returns the result of a marker that involves a link, or null if it ends an ordinary
     /// transaction.
     @Nullable AppendResult interceptMarker(ProducerEpoch producer, int coordinatorEpoch) {
@@ -63,14 +88,15 @@ public record LinkWriteCheck(String topicName, Replica replica, Supplier<Cluster
             // The reversed link of another cluster fills the offsets without a record in this way.
             int epoch = Math.max(0, coordinatorEpoch);
             var filler = new TxnEndMarker(producer.producerId(), producer.epoch(), epoch, false);
-            return isCopy() ? readOnly() : replica.appendMarker(filler);
+            var rejection = checkChange();
+            return rejection != null ? rejection : replica.appendMarker(filler);
         }
         // No transaction of this cluster has records in a copy, so none needs a marker.
         long committed = replica.highWatermark();
         return isCopy() ? new AppendResult.Duplicate(committed, committed - 1, -1) : null;
     }
 
-    private AppendResult readOnly() {
+    private AppendResult.Rejected readOnly() {
         return AppendResult.Rejected.of(
                 Errors.POLICY_VIOLATION,
                 "%s is a read-only copy that a cluster link fills: write to the link's source, or run 'moldau link promote'"

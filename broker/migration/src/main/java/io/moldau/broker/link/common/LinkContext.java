@@ -1,6 +1,7 @@
 package io.moldau.broker.link.common;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.env.Clock;
 import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
@@ -42,7 +43,8 @@ public record LinkContext(
         MetadataStore store,
         BiFunction<Role, MetadataCommand, CompletableFuture<Outcome>> submitter,
         Supplier<BrokerConfig> settings,
-        Clock clock) {
+        Clock clock,
+        WriteGate gate) {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LinkContext.class);
 
@@ -54,7 +56,8 @@ public record LinkContext(
                 store,
                 (_, command) -> submitter.apply(role, command),
                 settings,
-                clock);
+                clock,
+                gate);
     }
 
     public ClusterImage image() {
@@ -114,6 +117,14 @@ public record LinkContext(
     public void apply(Link current, PairChange.Builder change) throws LinkException {
         change.setEpoch(current.getPair().getOwn().getEpoch()).setTimeMs(clock.wallMs());
         apply(LinkChange.newBuilder().setPair(change));
+    }
+
+    /// Stops this node's writes if the peer's state ends the role. It needs no quorum.
+    public void onPeerState(PairState peer) {
+        var current = link();
+        if (current != null && current.hasPair()) {
+            gate.onPeerState(current.getPair(), peer);
+        }
     }
 
     /// Stores what the other cluster of the pair has said of itself, which may change the role.

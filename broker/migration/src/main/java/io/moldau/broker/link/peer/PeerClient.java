@@ -47,7 +47,10 @@ public final class PeerClient implements AutoCloseable {
     public PeerResponse ask(LinkContext link, PeerRequest.Builder request) throws LinkException {
         request.setClusterId(link.image().clusterId())
                 .setState(link.requireLink().getPair().getOwn());
-        return send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request)).getPeer();
+        var response =
+                send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request)).getPeer();
+        link.onPeerState(response.getState());
+        return response;
     }
 
     /// Sends a request once, to any node.

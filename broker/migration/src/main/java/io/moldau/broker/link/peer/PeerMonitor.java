@@ -49,7 +49,12 @@ public final class PeerMonitor implements Runnable {
     private void exchange(Link current) {
         announced = current.getPair().getOwn();
         try {
-            connect(current).call(link, PeerRequest.newBuilder());
+            long askedMs = link.clock().wallMs();
+            var response = connect(current).ask(link, PeerRequest.newBuilder());
+            if (!link.gate().isRenewed(current.getPair(), link.clock().wallMs())) {
+                link.gate().renew(askedMs);
+            }
+            link.observe(response.getState());
             contact = new Contact(link.clock().wallMs(), "");
         } catch (LinkException e) {
             var problem = String.valueOf(e.getMessage());
@@ -83,6 +88,11 @@ public final class PeerMonitor implements Runnable {
     /// Thread-safe.
     public Contact contact() {
         return contact;
+    }
+
+    /// Thread-safe.
+    void askNow() {
+        signal.wake();
     }
 
     /// Tells the peer at once if the role has changed. Thread-safe.

@@ -7,6 +7,7 @@ import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.group.InMemoryMetadataStore;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.pair.WriteGate;
 import io.moldau.env.ManualClock;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
@@ -40,7 +41,8 @@ public final class LinkFixture implements AutoCloseable {
                     store,
                     store::submit,
                     () -> BrokerConfig.load(SettingSources.of(settings)),
-                    clock);
+                    clock,
+                    new WriteGate(clock));
 
     private final ServerSocket port;
     private final SourceCluster source;

@@ -203,9 +203,12 @@ public final class SchemaStore {
         var image = store.image();
         for (var change : changes) {
             var registry = image.schemas();
-            var decision =
-                    RegistryDecisions.decide(
-                            basedOn(registry, change.apply(registry)).build(), image);
+            var based = basedOn(registry, change.apply(registry));
+            var fenced = store.checkFence(commandOf(based));
+            if (fenced != null) {
+                requireAccepted(fenced);
+            }
+            var decision = RegistryDecisions.decide(based.build(), image);
             requireAccepted(decision.outcome());
             image = decision.image();
         }

@@ -1,0 +1,69 @@
+package io.moldau.cli.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.moldau.proto.link.PairRole;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What the clients of a standby may do, and what they are told.
+class StandbyWritesTest {
+    private static LinkNode primary;
+    private static LinkNode standby;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        primary = new LinkNode(directory.resolve("primary"));
+        standby = new LinkNode(directory.resolve("standby"));
+        primary.createTopic("orders", Map.of());
+        primary.produce("orders", "a");
+        standby.standByFor(primary);
+        primary.awaitRole(PairRole.PRIMARY);
+    }
+
+    @AfterAll
+    static void stop() {
+        standby.close();
+        primary.close();
+    }
+
+    private static String explanation() {
+        return "This cluster is the standby of the pair dr and accepts no writes. Use the primary at "
+                + primary.address();
+    }
+
+    @Test
+    void commandNamesTheRoleAndThePrimary() {
+        assertThat(standby.failure("topics create other")).contains(explanation());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void validateOnlyAgreesWithTheRequest(boolean validatesOnly) {
+        var topics = List.of(new NewTopic("orders", 1, (short) 1));
+        var options = new CreateTopicsOptions().validateOnly(validatesOnly);
+
+        assertThatThrownBy(() -> standby.admin().createTopics(topics, options).all().get())
+                .hasCauseInstanceOf(PolicyViolationException.class)
+                .hasMessageContaining(explanation());
+    }
+
+    @Test
+    void primaryAcceptsWritesAndTheStandbyServesThem() throws Exception {
+        primary.createTopic("payments", Map.of());
+        primary.transact("payments", true, "a");
+
+        standby.awaitRecords("payments", "0=a");
+    }
+}
