@@ -281,6 +281,12 @@ public final class ImageEdit {
         return this;
     }
 
+    /// Removes all transactional IDs and outcomes.
+    public ImageEdit removeTransactions() {
+        transactions = TransactionsImage.EMPTY;
+        return this;
+    }
+
     public ImageEdit put(UserImage user) {
         users = users.plus(user.name(), user);
         return this;

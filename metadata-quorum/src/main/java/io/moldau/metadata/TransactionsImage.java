@@ -86,6 +86,11 @@ public final class TransactionsImage {
         return decided.get(producer);
     }
 
+    /// Returns true if no transaction is open or lacks a marker.
+    public boolean haveEnded() {
+        return activeIds.isEmpty() && decided.isEmpty();
+    }
+
     public TransactionOutcomes outcomes() {
         return outcomes;
     }

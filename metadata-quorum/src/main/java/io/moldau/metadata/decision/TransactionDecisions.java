@@ -113,11 +113,18 @@ public final class TransactionDecisions {
                         TransactionImage.NONE_EXPECTED,
                         lastOperation);
         return accepted(
-                new ImageEdit(image)
-                        .reserveProducerId(producer.producerId())
-                        .put(transaction)
-                        .build(),
-                new Outcome.ProducerEpochAssigned(producer));
+                withProducer(transaction, image), new Outcome.ProducerEpochAssigned(producer));
+    }
+
+    /// A producer ID above the next one is from the range of a pair's other cluster, which this one
+    /// must not enter.
+    private static ClusterImage withProducer(TransactionImage transaction, ClusterImage image) {
+        var edit = new ImageEdit(image).put(transaction);
+        long producerId = transaction.producer().producerId();
+        if (producerId == image.parts().nextProducerId()) {
+            edit.reserveProducerId(producerId);
+        }
+        return edit.build();
     }
 
     /// Returns the next epoch, or a new producer ID if the epochs are exhausted or if batches that
@@ -166,6 +173,11 @@ public final class TransactionDecisions {
         }
         if (!existing.producer().equals(requested)) {
             return producerMismatch(existing, requested);
+        }
+        var pair = image.links().pairLink();
+        if (existing.open() == null && pair != null && pair.getPair().hasHandover()) {
+            return new Rejected(
+                    Errors.CONCURRENT_TRANSACTIONS, "No transaction begins during a switchover.");
         }
         return existing.open() == null && mustAwaitMarkers(existing, image)
                 ? new Rejected(
@@ -294,7 +306,7 @@ public final class TransactionDecisions {
                                 : TransactionImage.NONE_EXPECTED,
                         operation,
                         abortsAfter(command, existing, image));
-        var ended = new ImageEdit(decided).reserveProducerId(next.producerId()).put(after).build();
+        var ended = withProducer(after, decided);
         return accepted(
                 command.isCommit() ? PendingOffsets.afterTransaction(open, ended) : ended,
                 new Outcome.ProducerEpochAssigned(next));

@@ -15,6 +15,7 @@ import io.moldau.proto.link.ReverseRequest;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,13 +24,6 @@ import picocli.CommandLine.Option;
 /// A command that moves the writes of topics between the two clusters.
 abstract class CutoverCommand extends NamedLinkCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-
-    @Option(
-            names = "--topics",
-            paramLabel = "REGEX",
-            defaultValue = "",
-            description = "only the topics whose whole name matches")
-    private String topics;
 
     @Option(
             names = "--timeout",
@@ -45,10 +39,6 @@ abstract class CutoverCommand extends NamedLinkCommand {
         return accept;
     }
 
-    final String topics() {
-        return topics;
-    }
-
     final long timeoutMs() {
         if (!(timeoutSeconds > 0)) {
             throw CliException.usage("--timeout must be greater than 0.");
@@ -62,8 +52,9 @@ abstract class CutoverCommand extends NamedLinkCommand {
                 && (link.hasCutover() || link.getCutoverId() < begun.getCutoverId());
     }
 
-    /// Waits until the controller has completed the cutover, or fails if it was rolled back.
-    final CutoverResult await(LinkClient cluster, LinkResponse begun) throws InterruptedException {
+    /// Returns the link's latest result after the cutover has ended.
+    final CutoverResult awaitEnd(LinkClient cluster, LinkResponse begun)
+            throws InterruptedException {
         cluster.progress(name()).partitionProblems().forEach(this::printNotice);
         var progress = new ProgressLine(session());
         var link = cluster.describe(name(), false).getLinks(0);
@@ -75,7 +66,12 @@ abstract class CutoverCommand extends NamedLinkCommand {
             link = cluster.describe(name(), false).getLinks(0);
         }
         progress.clear();
-        var result = link.getResult();
+        return link.getResult();
+    }
+
+    /// Waits until the controller has completed the cutover, or fails if it was rolled back.
+    final CutoverResult await(LinkClient cluster, LinkResponse begun) throws InterruptedException {
+        var result = awaitEnd(cluster, begun);
         if (result.getCutoverId() > begun.getCutoverId()) {
             throw CliException.failure(
                     "Another cutover has run since; see 'moldau link status %s'."
@@ -99,16 +95,20 @@ abstract class CutoverCommand extends NamedLinkCommand {
     }
 
     /// In JSON, this prints the whole result.
-    private void printComparison(Collection<String> changed, CutoverResult result) {
+    final void printComparison(Collection<String> changed, CutoverResult result) {
         if (asJson()) {
-            var object = resultOf(changed, result.getNoticesList());
-            object.put("checks", ComparisonOutput.asObjects(result.getComparison()));
-            printJson(object);
+            printJson(jsonOf(changed, result));
         } else if (result.hasComparison()) {
             ComparisonOutput.print(result.getComparison(), session());
         } else {
             printStatus("There is no comparison report; run 'moldau link verify'.");
         }
+    }
+
+    final Map<String, Object> jsonOf(Collection<String> changed, CutoverResult result) {
+        var object = resultOf(changed, result.getNoticesList());
+        object.put("checks", ComparisonOutput.asObjects(result.getComparison()));
+        return object;
     }
 
     final void printCutover(String message, Collection<String> changed, CutoverResult result) {
@@ -118,13 +118,27 @@ abstract class CutoverCommand extends NamedLinkCommand {
         }
     }
 
+    /// A cutover that may be limited to some topics.
+    abstract static class OfTopics extends CutoverCommand {
+        @Option(
+                names = "--topics",
+                paramLabel = "REGEX",
+                defaultValue = "",
+                description = "only the topics whose whole name matches")
+        private String topics;
+
+        final String topics() {
+            return topics;
+        }
+    }
+
     @Command(
             name = "promote",
             description = {
                 "Deny writes to the topics in the source with ACLs, wait until it receives no more writes and all records are copied, copy the committed offsets once more, compare the clusters, and open the topics for writes. It completes for all topics or for none, even if this command is interrupted.",
                 "moldau link promote old"
             })
-    static final class Promote extends CutoverCommand {
+    static final class Promote extends OfTopics {
         @Option(
                 names = "--fence-source",
                 description = "deny writes to the topics in the source (the default)")
@@ -209,7 +223,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
             name = "reverse",
             description =
                     "Write the new records and committed offsets of promoted topics back to the source, at the same offsets, so that clients can return to it. It waits until that has begun. The exit status is 1 if a topic fails, and 11 if the link is still trying.")
-    static final class Reverse extends CutoverCommand {
+    static final class Reverse extends OfTopics {
         @Option(
                 names = "--finish",
                 description =

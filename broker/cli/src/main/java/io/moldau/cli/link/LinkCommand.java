@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
             LinkCommand.Pause.class,
             LinkCommand.Resume.class,
             VerifyLinkCommand.class,
+            SwitchoverCommand.class,
             CutoverCommand.Promote.class,
             CutoverCommand.Reverse.class,
             LinkCommand.Delete.class

@@ -173,23 +173,34 @@ record CutoverOperations(LinkContext link) {
                 .equals(TopicConfigs.UNLIMITED);
     }
 
-    private LinkResponse.Builder begin(
-            List<LinkedTopic> topics, Cutover.Builder cutover, long timeoutMs)
+    LinkResponse.Builder begin(List<LinkedTopic> topics, Cutover.Builder cutover, long timeoutMs)
             throws LinkException {
+        var current = link.requireLink();
         var failed = topics.stream().filter(topic -> !Links.isActive(topic)).toList();
         if (!failed.isEmpty()) {
             throw new LinkException(
-                    "These topics have failed: %s. See 'moldau link status %s', or exclude them with --topics."
-                            .formatted(summary(namesOf(failed)), link.name()));
+                    "These topics have failed: %s. See 'moldau link status %s'%s."
+                            .formatted(
+                                    summary(namesOf(failed)),
+                                    link.name(),
+                                    current.hasPair() ? "" : ", or exclude them with --topics"));
         }
-        var current = link.requireLink();
         // The quorum rejects the cutover of a paused link, and a second one, with a better reason.
         if (cutover.getFenceSource() && !current.getPaused() && !current.hasCutover()) {
             FenceCheck.run(new SourceConfig(link.name(), current.getSettings()), namesOf(topics));
         }
         cutover.setDeadlineMs(link.clock().wallMs() + Math.clamp(timeoutMs, 0, TIMEOUT_MS_MAX));
         link.apply(LinkChange.newBuilder().setBeginCutover(cutover));
-        return responseFor(topics).setCutoverId(link.requireLink().getCutoverId());
+        // A switchover may have ended already, and the change of roles has taken the next ID.
+        var after = link.requireLink();
+        boolean hasEnded = after.hasPair() && !after.hasCutover();
+        return responseFor(topics)
+                .setCutoverId(
+                        hasEnded
+                                ? Math.max(
+                                        current.getCutoverId() + 1,
+                                        after.getResult().getCutoverId())
+                                : after.getCutoverId());
     }
 
     /// @param regex empty for all topics
@@ -202,7 +213,7 @@ record CutoverOperations(LinkContext link) {
                 .toList();
     }
 
-    private static List<Subject> known(List<Subject> subjects) {
+    static List<Subject> known(List<Subject> subjects) {
         return Comparisons.SUBJECTS.stream().filter(subjects::contains).toList();
     }
 

@@ -69,6 +69,8 @@ public final class LinkService {
                     new VerifyOperations(context, request).save(request.getSaveComparison());
             case PROMOTE -> new CutoverOperations(context).promote(request.getPromote());
             case REVERSE -> new CutoverOperations(context).reverse(request.getReverse());
+            case SWITCHOVER ->
+                    new SwitchoverOperations(context).switchOver(request.getSwitchover());
             case PEER -> new PeerOperations(context).handle(request.getPeer());
             case KIND_NOT_SET ->
                     throw new LinkException("This node does not support the request; upgrade it.");

@@ -2,6 +2,7 @@ package io.moldau.broker.link;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.switchover.HandoverOperations;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.PairRole;
@@ -41,6 +42,11 @@ record PeerOperations(LinkContext link) {
     private PeerResponse.Builder dispatch(PeerRequest request) throws LinkException {
         return switch (request.getKindCase()) {
             case JOIN -> new PairSetup(link).join(request);
+            case HANDOVER ->
+                    PeerResponse.newBuilder()
+                            .setHandover(
+                                    new HandoverOperations(link)
+                                            .handle(request.getState(), request.getHandover()));
             case KIND_NOT_SET -> PeerResponse.newBuilder();
         };
     }

@@ -183,6 +183,16 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                         .with("accepted", reverse.getAcceptedList())
                                         .with("acceptedNames", reverse.getAcceptedNamesList()));
             }
+            case SWITCHOVER -> {
+                var switchover = request.getSwitchover();
+                yield link(
+                        "SwitchOverLink",
+                        name,
+                        event ->
+                                event.with("timeoutMs", switchover.getTimeoutMs())
+                                        .with("accepted", switchover.getAcceptedList())
+                                        .with("acceptedNames", switchover.getAcceptedNamesList()));
+            }
             case SAVE_COMPARISON -> link("SaveLinkComparison", name, event -> event);
             case PEER -> describe(name, request.getPeer());
             case DESCRIBE, VERIFY, COMPARE, KIND_NOT_SET -> null;
@@ -202,6 +212,13 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                                     "standby",
                                                     request.getJoin().getBootstrapServers())
                                             .validateOnly(request.getJoin().getDryRun()));
+            case HANDOVER ->
+                    request.getHandover().hasHandOver()
+                            ? link(
+                                    "HandOverToStandby",
+                                    name,
+                                    event -> event.with("clusterId", request.getClusterId()))
+                            : null;
             case KIND_NOT_SET -> null;
         };
     }

@@ -155,7 +155,10 @@ public final class LinkDecisions {
             settings.clearClientConfig().putAllClientConfig(connection.getClientConfigMap());
         }
         if (command.getPaused()) {
-            return put(cancelCutover(altered, "the link was paused"), image);
+            // The controller ends a switchover, because the primary must confirm that.
+            return put(
+                    link.hasPair() ? altered : cancelCutover(altered, "the link was paused"),
+                    image);
         }
         var links = image.links().with(altered.build());
         for (var topic : links.topicsOf(link.getName())) {
@@ -210,6 +213,12 @@ public final class LinkDecisions {
             return invalid(
                     image,
                     "The link is paused: run 'moldau link resume %s' first."
+                            .formatted(link.getName()));
+        }
+        if (!Pairs.mayCopy(link)) {
+            return invalid(
+                    image,
+                    "The cluster does not copy from a primary; see 'moldau link status %s'."
                             .formatted(link.getName()));
         }
         for (int id : Links.writersAwaitedBy(cutover, link)) {
@@ -281,6 +290,11 @@ public final class LinkDecisions {
                     }
                 }
             }
+        }
+        if (link.hasPair()) {
+            var decided = link.toBuilder();
+            decided.getCutoverBuilder().setDecided(command.getResult());
+            return put(decided, image);
         }
         if (!link.getCutover().getToSource()) {
             return promote(ended, topics, link.getCutover().getTopicsCount() == 0, image);

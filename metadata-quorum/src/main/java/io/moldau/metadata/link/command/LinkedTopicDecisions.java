@@ -185,7 +185,10 @@ final class LinkedTopicDecisions {
 
     /// Returns the new leader epoch of all partitions.
     static int startEpoch(LinkedTopic topic, ClusterImage image, ImageEdit edit) {
-        var before = localOf(topic, image);
+        return startEpoch(localOf(topic, image), edit);
+    }
+
+    static int startEpoch(TopicImage before, ImageEdit edit) {
         int epoch =
                 before.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0)
                         + 1;

@@ -32,6 +32,10 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
                 && image.links().rewinds().isSaving()) {
             return invalid(image, "Records are still being saved.");
         }
+        if ((change.hasHandOver() || change.hasBeginFailback())
+                && !image.transactions().haveEnded()) {
+            return invalid(image, "The markers of some transactions are not written yet.");
+        }
         return switch (change.getKindCase()) {
             case OBSERVE -> observe(change.getObserve());
             case BEGIN_HANDOVER -> beginHandover(change.getBeginHandover());
@@ -44,6 +48,8 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case END_FAILBACK -> endFailback();
             case ADOPT_TOPICS -> PairTopics.adopt(link, change.getAdoptTopics(), image);
             case LEAVE -> leave();
+            case COPY_TRANSACTIONAL_IDS ->
+                    TransactionalIds.copy(link, change.getCopyTransactionalIds(), image);
             case BEGIN_REWINDS -> new RewindDecisions(image).begin(link, change);
             case UNANSWERED -> recordUnanswered();
             case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
@@ -60,10 +66,10 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         var informed = link.toBuilder();
         informed.getPairBuilder().setPeer(peer);
         if (Pairs.isHandedOver(own(), peer)) {
-            return PairTopics.open(inRole(informed, PairRole.PRIMARY, peer.getEpoch()), image);
+            return takeOver(informed, peer.getEpoch());
         }
         return Pairs.isFencedBy(own(), peer)
-                ? put(inRole(informed, PairRole.FENCED, peer.getEpoch()), image)
+                ? put(inRole(informed, PairRole.FENCED, peer.getEpoch()), demoted())
                 : put(informed, image);
     }
 
@@ -71,6 +77,27 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         var recorded = link.toBuilder();
         recorded.getPairBuilder().setUnansweredMs(change.getTimeMs());
         return put(recorded, image);
+    }
+
+    private Decision takeOver(Link.Builder informed, long epoch) {
+        if (link.getCutover().hasDecided()) {
+            var decided = link.getCutover().getDecided();
+            long stoppedMs = Math.max(0, change.getTimeMs() - decided.getStoppedSinceMs());
+            informed.setResult(decided.toBuilder().setStoppedMs(stoppedMs))
+                    .setComparison(decided.getComparison());
+        }
+        return PairTopics.open(inRole(informed.setPaused(false), PairRole.PRIMARY, epoch), image);
+    }
+
+    /// Returns the image in which this cluster has given up its role.
+    private ClusterImage demoted() {
+        if (is(PairRole.STANDBY)) {
+            return TransactionalIds.forget(image);
+        }
+        long nowMs = change.getTimeMs();
+        return is(PairRole.PRIMARY)
+                ? PairDemotion.endGroups(PairDemotion.abortTransactions(image, nowMs), nowMs)
+                : image;
     }
 
     private Decision beginHandover(Handover handover) {
@@ -81,7 +108,9 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             return ended();
         }
         var begun = link.toBuilder();
-        begun.getPairBuilder().setHandover(handover).setLastHandoverId(handover.getId());
+        begun.getPairBuilder()
+                .setHandover(handover.toBuilder().setSinceMs(change.getTimeMs()))
+                .setLastHandoverId(handover.getId());
         return put(begun, image);
     }
 
@@ -89,9 +118,16 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         if (!isInHandover(id)) {
             return ended();
         }
+        if (link.getPair().getHandover().getFrozen()) {
+            return done(image);
+        }
         var frozen = link.toBuilder();
-        frozen.getPairBuilder().getHandoverBuilder().setFrozen(true);
-        return put(frozen, image);
+        frozen.getPairBuilder()
+                .getHandoverBuilder()
+                .setFrozen(true)
+                .setSinceMs(change.getTimeMs())
+                .setAborted(PairDemotion.describeOpen(image));
+        return put(frozen, PairDemotion.abortTransactions(image, change.getTimeMs()));
     }
 
     /// Also rejects a `begin_handover` with this ID that arrives later.
@@ -111,7 +147,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             return ended();
         }
         long epoch = own().getEpoch() + SWITCHOVER_EPOCHS;
-        return PairTopics.close(inRole(link.toBuilder(), PairRole.STANDBY, epoch), image);
+        return PairTopics.close(inRole(link.toBuilder(), PairRole.STANDBY, epoch), demoted());
     }
 
     private Decision beginPromotion() {
@@ -119,7 +155,8 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             return stale();
         }
         long epoch = own().getEpoch() + PROMOTION_EPOCHS;
-        return PairTopics.stopCopying(inRole(link.toBuilder(), PairRole.PROMOTING, epoch), image);
+        return PairTopics.stopCopying(
+                inRole(link.toBuilder(), PairRole.PROMOTING, epoch), demoted());
     }
 
     private Decision endPromotion() {
@@ -136,7 +173,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
 
     private Decision leave() {
         return is(PairRole.STANDBY) && !link.hasCutover()
-                ? put(inRole(PairRole.STANDBY).clearPair().setPaused(true), image)
+                ? put(inRole(PairRole.STANDBY).clearPair().setPaused(true), demoted())
                 : stale();
     }
 

@@ -58,7 +58,7 @@ final class PairTopics {
                                         .build());
             }
         }
-        return put(links, image);
+        return put(links, TransactionalIds.forget(image));
     }
 
     static Decision adopt(Link link, AdoptTopics command, ClusterImage image) {

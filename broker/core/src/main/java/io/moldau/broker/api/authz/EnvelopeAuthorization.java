@@ -111,7 +111,15 @@ final class EnvelopeAuthorization {
                                                     Links.isCopy(topic)
                                                             || topic.getState()
                                                                     == LinkedTopic.State.RETURNED));
-            case DESCRIBE, CREATE, PEER, PROMOTE, COMPARE, SAVE_COMPARISON, KIND_NOT_SET -> true;
+            case DESCRIBE,
+                    CREATE,
+                    PEER,
+                    PROMOTE,
+                    SWITCHOVER,
+                    COMPARE,
+                    SAVE_COMPARISON,
+                    KIND_NOT_SET ->
+                    true;
         };
     }
 

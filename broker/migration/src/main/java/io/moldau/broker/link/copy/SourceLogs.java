@@ -19,9 +19,24 @@ import org.apache.kafka.common.TopicPartition;
 public record SourceLogs(Map<TopicPartition, Bounds> bounds, Map<TopicPartition, String> failures) {
     /// @param end the log end offset, which includes records that were written with `acks=1` and
     ///   are not replicated yet
-    public record Bounds(long start, long stable, long highWatermark, long end) {}
+    public record Bounds(long start, long stable, long highWatermark, long end) {
+        /// Returns true if all records are committed, and none is in an open transaction.
+        public boolean isSettled() {
+            return stable == end;
+        }
+    }
+
+    /// Runs before the logs of a leader are read.
+    public interface LeaderCheck {
+        void run(HostPort leader) throws IOException;
+    }
 
     public static SourceLogs read(SourceConfig source, Collection<TopicPartition> partitions) {
+        return read(source, partitions, _ -> {});
+    }
+
+    public static SourceLogs read(
+            SourceConfig source, Collection<TopicPartition> partitions, LeaderCheck check) {
         var logs = new SourceLogs(new HashMap<>(), new HashMap<>());
         try (var client = source.newClient()) {
             var metadata =
@@ -39,6 +54,7 @@ public record SourceLogs(Map<TopicPartition, Bounds> bounds, Map<TopicPartition,
             }
             byBroker.forEach((broker, led) -> {
                 try {
+                    check.run(broker);
                     logs.readFrom(client, broker, led);
                 } catch (IOException e) {
                     led.forEach(each -> logs.failures.put(each.name(), source.describe(e)));

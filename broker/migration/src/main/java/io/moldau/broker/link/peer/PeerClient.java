@@ -4,6 +4,7 @@ import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
@@ -45,19 +46,34 @@ public final class PeerClient implements AutoCloseable {
 
     /// Like [#call], but the caller must [observe][LinkContext#observe] the peer's state.
     public PeerResponse ask(LinkContext link, PeerRequest.Builder request) throws LinkException {
+        return askNode(link, null, request);
+    }
+
+    /// Like [#ask].
+    ///
+    /// @param node null for any
+    public PeerResponse askNode(
+            LinkContext link, @Nullable HostPort node, PeerRequest.Builder request)
+            throws LinkException {
         request.setClusterId(link.image().clusterId())
                 .setState(link.requireLink().getPair().getOwn());
         var response =
-                send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request)).getPeer();
+                send(node, LinkRequest.newBuilder().setLink(link.name()).setPeer(request))
+                        .getPeer();
         link.onPeerState(response.getState());
         return response;
     }
 
     /// Sends a request once, to any node.
     public LinkResponse send(LinkRequest.Builder request) throws LinkException {
+        return send(null, request);
+    }
+
+    private LinkResponse send(@Nullable HostPort node, LinkRequest.Builder request)
+            throws LinkException {
         lock.lock();
         try {
-            var response = exchange(request.build());
+            var response = exchange(node, request.build());
             if (response.getError().isEmpty()) {
                 return response;
             }
@@ -72,9 +88,10 @@ public final class PeerClient implements AutoCloseable {
         }
     }
 
-    private LinkResponse exchange(LinkRequest request) throws IOException, LinkException {
+    private LinkResponse exchange(@Nullable HostPort node, LinkRequest request)
+            throws IOException, LinkException {
         var cluster = connect();
-        var broker = cluster.anyBroker();
+        var broker = node != null ? node : cluster.anyBroker();
         var levels = cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME);
         if (levels == null || !FeatureLevel.STANDBY_PAIRS.isIn(levels.maxVersion())) {
             throw new LinkException(

@@ -6,15 +6,19 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -26,6 +30,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -116,6 +121,26 @@ public final class SourceCluster implements AutoCloseable {
                 .filter(name -> !name.equals(REMOTE_LOG_METADATA) && config.selects(name))
                 .sorted()
                 .toList();
+    }
+
+    /// Returns the topics for which the link's user lacks Read or DescribeConfigs, sorted.
+    public List<String> unreadableTopics(Collection<String> names) throws LinkException {
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        var described = admin.describeTopics(names, options).topicNameValues();
+        var denied = new ArrayList<String>();
+        for (var topic : new TreeMap<>(described).entrySet()) {
+            if (attempt(topic.getValue()).failure() instanceof AuthorizationException
+                    || !allowsCopy(get(topic.getValue(), "describe " + topic.getKey()))) {
+                denied.add(topic.getKey());
+            }
+        }
+        return denied;
+    }
+
+    private static boolean allowsCopy(TopicDescription topic) {
+        var allowed = topic.authorizedOperations();
+        return allowed == null
+                || allowed.containsAll(Set.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS));
     }
 
     public KafkaFuture<TopicDescription> describeTopic(String name) {

@@ -6,6 +6,7 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LocalGroups;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.switchover.HandoverOperations;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.link.Links;
@@ -56,6 +57,7 @@ public final class LinkController implements Runnable {
     private final AtomicReference<@Nullable SourceCluster> abortable = new AtomicReference<>();
 
     private @Nullable CutoverRun cutover;
+    private @Nullable SwitchoverRun switchover;
     private long nextSyncMs;
     private long nextWaitingReportMs;
     private boolean isFenceRemovalPending;
@@ -82,10 +84,10 @@ public final class LinkController implements Runnable {
                 assume(Role.LinkController.of(controller.get().term(), current));
                 Tasks.runSafely(() -> runOnce(current), LOGGER, "link controller failed");
             } else {
-                cutover = null;
+                forgetCutover();
                 disconnect();
             }
-            signal.await(cutover != null ? CUTOVER_TICK_MS : TICK_MS);
+            signal.await(cutover != null || switchover != null ? CUTOVER_TICK_MS : TICK_MS);
         }
         disconnect();
     }
@@ -102,9 +104,14 @@ public final class LinkController implements Runnable {
             role = current;
             link = node.as(current);
             topicSync = new TopicSync(link);
-            cutover = null;
+            forgetCutover();
             nextSyncMs = link.nowMs();
         }
+    }
+
+    private void forgetCutover() {
+        cutover = null;
+        switchover = null;
     }
 
     private void runOnce(Link current) {
@@ -116,11 +123,15 @@ public final class LinkController implements Runnable {
             continuePromotion(current);
             return;
         }
+        if (current.getPair().hasHandover()) {
+            new HandoverOperations(link).cancelIfExpired(current);
+        }
         if (current.hasCutover()) {
-            continueCutover(current);
+            reportWaiting(
+                    current.hasPair() ? continueSwitchover(current) : continueCutover(current));
             return;
         }
-        cutover = null;
+        forgetCutover();
         boolean hasObsoleteFence = !SourceFence.obsolete(link).isEmpty();
         boolean isDue =
                 link.nowMs() - nextSyncMs >= 0 || (hasObsoleteFence && !isFenceRemovalPending);
@@ -214,11 +225,20 @@ public final class LinkController implements Runnable {
         }
     }
 
-    private void continueCutover(Link current) {
+    /// Returns what the switchover waits for.
+    private String continueSwitchover(Link current) {
+        if (switchover == null) {
+            switchover = new SwitchoverRun(link, topicSync, this::connect, current.getCutoverId());
+        }
+        switchover.step(current);
+        return switchover.waitingFor();
+    }
+
+    /// Returns what the cutover waits for.
+    private String continueCutover(Link current) {
         if (cutover == null) {
             cutover = new CutoverRun(link, topicSync, current.getCutoverId());
         }
-        var report = current.getReport().toBuilder();
         try {
             boolean isConnected = source != null;
             var cluster = connect(current);
@@ -226,10 +246,9 @@ public final class LinkController implements Runnable {
                 cluster.checkClusterId(current.getSourceClusterId());
             }
             cutover.step(cluster, current);
-            report.setWaitingFor(cutover.waitingFor());
+            return cutover.waitingFor();
         } catch (LinkException e) {
             disconnect();
-            report.setWaitingFor("a problem to be resolved: " + e.getMessage());
             if (link.clock().wallMs() >= current.getCutover().getDeadlineMs()) {
                 var result =
                         CutoverResult.newBuilder()
@@ -240,11 +259,15 @@ public final class LinkController implements Runnable {
                                         .setEndCutover(EndCutover.newBuilder().setResult(result)))
                         .join();
             }
+            return "a problem to be resolved: " + e.getMessage();
         }
+    }
+
+    private void reportWaiting(String condition) {
         var after = link.link();
         if (after != null && after.hasCutover() && link.nowMs() - nextWaitingReportMs >= 0) {
             nextWaitingReportMs = link.nowMs() + WAITING_REPORT_INTERVAL_MS;
-            report(after, report.build());
+            report(after, after.getReport().toBuilder().setWaitingFor(condition).build());
         }
     }
 

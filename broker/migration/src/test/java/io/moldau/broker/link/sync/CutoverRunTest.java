@@ -149,7 +149,7 @@ class CutoverRunTest {
     @Test
     void aReturnCompletesIfEveryFindingIsAccepted() throws LinkException {
         beginReturn(Comparisons.SUBJECTS);
-        cluster.report("orders", progress(10, 10).setCutoverId(run.id()));
+        cluster.report("orders", progress(10, 10).setCutoverId(link().getCutoverId()));
 
         stepAfter(0);
 
@@ -159,7 +159,7 @@ class CutoverRunTest {
     @Test
     void aFindingRollsBackOnceItHasLastedASecond() throws LinkException {
         beginReturn(List.of());
-        cluster.report("orders", progress(10, 10).setCutoverId(run.id()));
+        cluster.report("orders", progress(10, 10).setCutoverId(link().getCutoverId()));
         stepAfter(0);
         stepAfter(999);
         stepAfter(0);
