@@ -11,6 +11,12 @@ public interface MetadataStore {
     /// Returns the current table. Do not keep it: a snapshot from the leader replaces it.
     CommittedOffsets offsets();
 
+    /// Captures the image together with the offsets that belong to it. May block briefly. The
+    /// caller must close the result, which is null if the store cannot capture its state now.
+    default @Nullable StateCapture capture() {
+        return null;
+    }
+
     /// Returns a future that completes once local reads reflect every command that was
     /// acknowledged, on any node, before this call.
     CompletableFuture<?> barrier();

@@ -3,6 +3,7 @@ package io.moldau.metadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -56,6 +57,13 @@ public final class OffsetCapture implements AutoCloseable {
         var groups = new TreeSet<>(table.withExpired().groups());
         groups.addAll(serialized.keySet());
         return groups;
+    }
+
+    /// Returns a hash of a group's captured offsets without serializing them. It is empty if the
+    /// group has changed or was taken since the capture.
+    public OptionalLong checksum(String group) {
+        long checksum = 31 * table.checksum(group) + table.expired().checksum(group);
+        return serialized.containsKey(group) ? OptionalLong.empty() : OptionalLong.of(checksum);
     }
 
     /// Returns the captured offsets of a group, sorted by topic name with the expired ones last,

@@ -369,6 +369,12 @@ public final class OffsetTable implements CommittedOffsets {
         }
     }
 
+    void remove(String group, String topic, int partition) {
+        beforeChange(group);
+        current.remove(group, topic, partition);
+        expired.remove(group, topic, partition);
+    }
+
     private void removeTopic(@Nullable String topic) {
         if (topic != null) {
             offsetsFor(topic).forEach(offsets -> beforeChange(offsets.group()));

@@ -10,6 +10,7 @@ import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
+import io.moldau.metadata.StateCapture;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.decision.BrokerOnlyPlacement;
 import io.moldau.peer.PeerChannels;
@@ -306,6 +307,11 @@ public final class MetadataQuorum implements MetadataStore, AutoCloseable {
     @Override
     public CommittedOffsets offsets() {
         return published.offsets();
+    }
+
+    @Override
+    public @Nullable StateCapture capture() {
+        return ((QuorumStateMachine) runtime.node().division().getStateMachine()).capture();
     }
 
     /// Returns the last image that the node's previous process had stored, and releases it. The

@@ -3,6 +3,7 @@ package io.moldau.quorum;
 import static io.moldau.env.Invariant.check;
 
 import io.moldau.metadata.Outcome;
+import io.moldau.metadata.StateCapture;
 import io.moldau.metadata.decision.FeatureLevelException;
 import io.moldau.metadata.machine.MetadataState;
 import io.moldau.quorum.common.LeadershipNotifier;
@@ -67,6 +68,7 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
     private static final long SNAPSHOT_TIMEOUT_MS = 10_000;
     private static final long REPLACEMENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long STATE_LOCK_WAIT_MS = 100;
+    private static final long CAPTURE_WAIT_MS = 5_000;
     private static final Outcome BARRIER_OUTCOME = new Outcome.Done();
 
     private record Completion(Submission submission, Outcome outcome) {}
@@ -378,6 +380,23 @@ final class QuorumStateMachine extends BaseStateMachine implements CommittedEntr
             stateLock.unlock();
         }
         return request.state().completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS).join();
+    }
+
+    /// See [io.moldau.metadata.MetadataStore#capture()].
+    @Nullable StateCapture capture() {
+        try {
+            if (!stateLock.tryLock(CAPTURE_WAIT_MS, TimeUnit.MILLISECONDS)) {
+                return null;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+        try {
+            return new StateCapture(state.image(), state.offsetTable().capture());
+        } finally {
+            stateLock.unlock();
+        }
     }
 
     private void serveCaptureRequest() {

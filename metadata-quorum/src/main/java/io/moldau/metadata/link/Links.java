@@ -59,6 +59,12 @@ public record Links(
         return only != null && only.hasPair() ? only : null;
     }
 
+    /// Returns false in a cluster of a pair that is not the open primary.
+    public boolean acceptsWrites() {
+        var link = pairLink();
+        return link == null || Pairs.acceptsWrites(link.getPair());
+    }
+
     public @Nullable LinkedTopic topic(String name) {
         return topics.isEmpty() ? null : topics.get(name);
     }

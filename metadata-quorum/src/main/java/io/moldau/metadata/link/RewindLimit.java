@@ -17,14 +17,8 @@ public final class RewindLimit {
         }
         return switch (link.getPair().getOwn().getRole()) {
             case PRIMARY -> NONE;
-            case STANDBY -> ofStandby(links, topic, partition);
+            case STANDBY -> Cuts.stableLimit(links, topic, partition);
             case PROMOTING, FENCED, REJOINING, UNRECOGNIZED -> 0;
         };
-    }
-
-    /// Returns the lowest offset to which a forced promotion can return.
-    private static long ofStandby(Links links, String topic, int partition) {
-        var linked = links.topic(topic);
-        return linked == null ? NONE : Links.progressOf(linked, partition).getCopiedOffset();
     }
 }

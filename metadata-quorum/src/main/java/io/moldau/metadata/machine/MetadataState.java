@@ -12,6 +12,7 @@ import io.moldau.metadata.OffsetTable;
 import io.moldau.metadata.OffsetsBeyondLog;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Outcome.Rejected;
+import io.moldau.metadata.StandbyOffsets;
 import io.moldau.metadata.SubmittedCommand;
 import io.moldau.metadata.decision.ComparisonDecisions;
 import io.moldau.metadata.decision.FeatureLevelException;
@@ -47,6 +48,9 @@ public final class MetadataState {
             throw new FeatureLevelException(decision.image().featureLevel());
         }
         offsets.apply(normalized, before);
+        if (normalized instanceof MetadataCommand.ChangeLink(var change)) {
+            StandbyOffsets.apply(change, before, decision.image(), offsets);
+        }
         var lowered = OffsetsBeyondLog.lower(offsets, before, decision.image());
         image =
                 lowered == null

@@ -124,6 +124,8 @@ public enum RequiredRole {
         return switch (kind) {
             case REPORT, END_CUTOVER, SET_FENCED, CREATE_TOPIC, BEGIN_WRITE, FENCES_CHECKED_MS ->
                     LINK_CONTROLLER;
+            case STORE_CUT, CUT_PROBLEM -> LINK_CONTROLLER;
+            case REQUEST_CUT -> NONE;
             case FAIL_TOPIC -> LINK_CONTROLLER_OR_LEADER;
             case REPORT_UNWRITTEN -> PARTITION_LEADER;
             case RAISE_LEADER_EPOCH, REPORT_PROGRESS, REPORT_REWINDS, PAIR -> OWN_EPOCH;

@@ -171,7 +171,7 @@ final class GroupOffsetProcessor {
 
     /// Expires the offsets that are due, and removes an empty group that has no others.
     void expire(String groupId, long wallMs) {
-        if (!ownership.owns(groupId)) {
+        if (!ownership.owns(groupId) || !OffsetExpiry.isEnabled(store.image())) {
             return;
         }
         var entry = runtime.get(groupId);

@@ -2,6 +2,7 @@ package io.moldau.broker.group;
 
 import io.moldau.broker.deadletter.DeadLetter;
 import io.moldau.broker.group.common.Group;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.OffsetAndMetadata;
 import io.moldau.metadata.TopicPartitions;
 import java.util.ArrayList;
@@ -30,6 +31,11 @@ final class OffsetExpiry {
     private static final long NEVER = Long.MAX_VALUE;
 
     private OffsetExpiry() {}
+
+    /// In a pair, offsets expire only in the primary. The period restarts when a cluster opens.
+    static boolean isEnabled(ClusterImage image) {
+        return image.links().acceptsWrites();
+    }
 
     static List<TopicPartitions> expired(
             Group group,

@@ -91,7 +91,7 @@ final class OffsetExpiryChecker {
         var committed = store.offsets().all(groupId);
         long retention = retentionMs.getAsLong();
         var upcoming =
-                ownership.owns(groupId)
+                ownership.owns(groupId) && OffsetExpiry.isEnabled(store.image())
                         ? groupShard
                                 .context()
                                 .read(

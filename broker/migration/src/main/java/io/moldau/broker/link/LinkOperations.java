@@ -51,7 +51,10 @@ record LinkOperations(LinkContext link) {
         response.addAllSchemaIdRanges(image.schemas().ranges().inUse());
         for (var each : new TreeMap<>(image.links().links()).values()) {
             if (link.name().isEmpty() || link.name().equals(each.getName())) {
-                var shown = each.toBuilder().clearCopies();
+                var shown = each.toBuilder().clearCopies().clearStagedCut();
+                if (shown.hasCut()) {
+                    shown.getCutBuilder().clearProducers();
+                }
                 shown.getSettingsBuilder().clearClientConfig();
                 response.addLinks(shown);
                 for (var linked :

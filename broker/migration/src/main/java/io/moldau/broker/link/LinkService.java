@@ -46,7 +46,9 @@ public final class LinkService {
             if (request.hasPeer()) {
                 new PeerOperations(context).beforeBarrier(request.getPeer());
             }
-            context.awaitCurrentImage();
+            if (!request.getPeer().getCut().getProbe()) {
+                context.awaitCurrentImage();
+            }
             return dispatch(context, request).setNowMs(context.clock().wallMs()).build();
         } catch (LinkException e) {
             return error(e.getMessage(), e.isRetriable());

@@ -2,6 +2,7 @@ package io.moldau.broker.link;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.cut.CutServer;
 import io.moldau.broker.link.switchover.HandoverOperations;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkResponse;
@@ -47,6 +48,7 @@ record PeerOperations(LinkContext link) {
                             .setHandover(
                                     new HandoverOperations(link)
                                             .handle(request.getState(), request.getHandover()));
+            case CUT -> PeerResponse.newBuilder().setCut(CutServer.serve(link, request.getCut()));
             case KIND_NOT_SET -> PeerResponse.newBuilder();
         };
     }

@@ -219,6 +219,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                     name,
                                     event -> event.with("clusterId", request.getClusterId()))
                             : null;
+            case CUT -> null;
             case KIND_NOT_SET -> null;
         };
     }

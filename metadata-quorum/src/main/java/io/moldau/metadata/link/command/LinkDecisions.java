@@ -94,6 +94,9 @@ public final class LinkDecisions {
                             PendingWriteDecisions.onFencesChecked(
                                     link, change.getFencesCheckedMs()),
                             image);
+            case STORE_CUT -> CutDecisions.store(link, change.getStoreCut(), image);
+            case CUT_PROBLEM -> put(link.toBuilder().setCutProblem(change.getCutProblem()), image);
+            case REQUEST_CUT -> CutDecisions.request(link, image);
             case PAIR -> new PairDecisions(link, change.getPair(), image).decide();
             case CREATE, REPORT_REWINDS, KIND_NOT_SET ->
                     invalid(image, "The link command is not supported.");

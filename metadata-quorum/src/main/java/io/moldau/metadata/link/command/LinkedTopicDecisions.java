@@ -14,6 +14,7 @@ import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.TopicDecisions;
 import io.moldau.metadata.decision.TopicEdit;
+import io.moldau.metadata.link.Cuts;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.CreateLinkedTopic;
 import io.moldau.proto.link.FailTopic;
@@ -111,6 +112,10 @@ final class LinkedTopicDecisions {
         var local = new TopicEdit(localOf(topic, image));
         var edit = new ImageEdit(image);
         edit.put(local.set(partition, inEpoch(local.get(partition), epoch)).build());
+        if (Cuts.isAtLogEnd(topic, partition)) {
+            topic = CutDecisions.withLogEnd(topic, partition, command.getLogEndOffset());
+            edit.links(image.links().with(topic));
+        }
         long lost = command.getLostTo() - command.getLostFrom();
         if (lost > 0) {
             var loss =
@@ -180,6 +185,7 @@ final class LinkedTopicDecisions {
                 .setState(State.PROMOTED)
                 .setPromotedEpoch(startEpoch(topic, image, edit))
                 .clearFailure()
+                .clearCuts()
                 .build();
     }
 

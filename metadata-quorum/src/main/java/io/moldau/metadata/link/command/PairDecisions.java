@@ -173,7 +173,11 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
 
     private Decision leave() {
         return is(PairRole.STANDBY) && !link.hasCutover()
-                ? put(inRole(PairRole.STANDBY).clearPair().setPaused(true), demoted())
+                ? put(
+                        CutDecisions.withoutCut(inRole(PairRole.STANDBY))
+                                .clearPair()
+                                .setPaused(true),
+                        demoted())
                 : stale();
     }
 

@@ -22,7 +22,8 @@ final class PairTopics {
 
     /// Opens the copies for writes.
     static Decision open(Link.Builder link, ClusterImage image) {
-        return LinkDecisions.promote(link, copiesOf(link, image), true, image);
+        return LinkDecisions.promote(
+                CutDecisions.withoutCut(link), copiesOf(link, image), true, image);
     }
 
     /// Starts a new leader epoch, so that no batch that is being copied is appended later.
@@ -42,7 +43,11 @@ final class PairTopics {
                                 Links.EMPTY.topics(),
                                 before.earlyProducerIdEnd(),
                                 before.rewinds())
-                        .with(link.setPromoted(false).setPaused(false).build());
+                        .with(
+                                CutDecisions.afterDemotion(link)
+                                        .setPromoted(false)
+                                        .setPaused(false)
+                                        .build());
         for (var topic : image.topics()) {
             if (!Topic.isInternal(topic.name())) {
                 var earlier = before.topic(topic.name());
@@ -55,6 +60,8 @@ final class PairTopics {
                                         .setSourceTopicId(
                                                 earlier == null ? "" : earlier.getSourceTopicId())
                                         .setState(State.COPYING)
+                                        .putAllCuts(
+                                                CutDecisions.atLogEnds(topic.partitions().size()))
                                         .build());
             }
         }

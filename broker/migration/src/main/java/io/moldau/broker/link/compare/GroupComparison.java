@@ -155,6 +155,9 @@ final class GroupComparison {
     /// Before the promotion, a position that is ahead here may be that of a trial consumer, and the
     /// group's application would skip records.
     private boolean belongsHere(Position position, LinkedTopic topic) {
+        if (scope.link().image().links().pairLink() != null && Links.isCopy(topic)) {
+            return false; // A standby has no positions of its own.
+        }
         boolean isPromoted = scope.hasLink() && topic.getState() == State.PROMOTED;
         return position.there() == NONE
                 ? position.isUsed() || isPromoted

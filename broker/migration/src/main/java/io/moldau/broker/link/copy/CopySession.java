@@ -6,6 +6,7 @@ import io.moldau.broker.partition.LinkedLog;
 import io.moldau.broker.partition.LinkedLog.Position;
 import io.moldau.env.HostPort;
 import io.moldau.log.AppendResult;
+import io.moldau.metadata.link.Cuts;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.RaiseLeaderEpoch;
@@ -170,11 +171,18 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
                 release(copy, "the source's leader epoch is lower than that of the copied records");
             } else if (copy.local.endOffset() >= start.offset() && hasDiverged(client, copy, end)) {
                 fail(copy, truncation(copy, end.offset()));
-            } else if (copy.leader.epoch() >= copy.task.leaderEpoch
-                    && copy.local.endOffset() >= start.offset()) {
+            } else if (mustReportEnd(copy)
+                    || (copy.leader.epoch() >= copy.task.leaderEpoch
+                            && copy.local.endOffset() >= start.offset())) {
                 raiseEpoch(copy, 0, 0);
             }
         }
+    }
+
+    /// A former primary must store where its own records end before it copies others.
+    private boolean mustReportEnd(Copy copy) {
+        var topic = context.link.image().links().topic(copy.name().topic());
+        return topic != null && Cuts.isAtLogEnd(topic, copy.name().partition());
     }
 
     private boolean hasDiverged(ClusterClient client, Copy copy, SourceOffsets.Result epochEnd)
@@ -221,6 +229,7 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
                         .setNewLeaderEpoch(
                                 Math.max(
                                         task.leaderEpoch + 1, copy.leader.epoch() + EPOCH_HEADROOM))
+                        .setLogEndOffset(copy.local.endOffset())
                         .setLostFrom(lostFrom)
                         .setLostTo(lostTo);
         var _ = context.link.submit(LinkChange.newBuilder().setRaiseLeaderEpoch(command));
@@ -436,7 +445,11 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     private CompletableFuture<Applied> apply(Copy copy, FetchedBatches batches) {
         var local = copy.local;
         confirmStart(copy);
-        long start = copy.confirmedStart;
+        var links = context.link.image().links();
+        long start =
+                Math.min(
+                        copy.confirmedStart,
+                        Cuts.startLimit(links, copy.name().topic(), copy.name().partition()));
         var bytes = batches.bytes();
         copy.expectedEnd = batches.endOffset();
         if (!bytes.hasRemaining()

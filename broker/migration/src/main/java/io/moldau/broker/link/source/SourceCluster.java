@@ -118,7 +118,7 @@ public final class SourceCluster implements AutoCloseable {
     /// Returns the topics that the link's expression selects, sorted.
     public List<String> selectedTopics() throws LinkException {
         return get(admin.listTopics().names(), "list the source's topics").stream()
-                .filter(name -> !name.equals(REMOTE_LOG_METADATA) && config.selects(name))
+                .filter(this::isSelected)
                 .sorted()
                 .toList();
     }
@@ -141,6 +141,10 @@ public final class SourceCluster implements AutoCloseable {
         var allowed = topic.authorizedOperations();
         return allowed == null
                 || allowed.containsAll(Set.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS));
+    }
+
+    public boolean isSelected(String topic) {
+        return !topic.equals(REMOTE_LOG_METADATA) && config.selects(topic);
     }
 
     public KafkaFuture<TopicDescription> describeTopic(String name) {

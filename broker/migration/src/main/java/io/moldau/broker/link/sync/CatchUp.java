@@ -6,6 +6,7 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
+import io.moldau.broker.link.cut.CutWait;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.metadata.link.Links;
@@ -49,7 +50,12 @@ public final class CatchUp {
             var _ = SourceCheck.clusterIdOf(config);
             try (var source = new SourceCluster(config)) {
                 var records = catchUp.awaitRecords(source);
-                return records.isEmpty() ? catchUp.awaitGroups(source) : records;
+                if (!records.isEmpty()) {
+                    return records;
+                }
+                return link.requireLink().hasPair()
+                        ? CutWait.await(link, WAIT_MS_MAX - (link.nowMs() - catchUp.startMs))
+                        : catchUp.awaitGroups(source);
             }
         } catch (LinkException e) {
             return "a problem to be resolved: " + e.getMessage();

@@ -3,8 +3,8 @@ package io.moldau.broker.link.sync;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
-import io.moldau.broker.link.common.LocalGroups;
 import io.moldau.broker.link.common.Signal;
+import io.moldau.broker.link.cut.CutCopier;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.switchover.HandoverOperations;
 import io.moldau.env.Tasks;
@@ -58,6 +58,7 @@ public final class LinkController implements Runnable {
 
     private @Nullable CutoverRun cutover;
     private @Nullable SwitchoverRun switchover;
+    private @Nullable CutCopier cuts;
     private long nextSyncMs;
     private long nextWaitingReportMs;
     private boolean isFenceRemovalPending;
@@ -103,6 +104,7 @@ public final class LinkController implements Runnable {
         if (!current.equals(role)) {
             role = current;
             link = node.as(current);
+            cuts = null;
             topicSync = new TopicSync(link);
             forgetCutover();
             nextSyncMs = link.nowMs();
@@ -155,6 +157,32 @@ public final class LinkController implements Runnable {
                     link.nowMs() + Math.clamp(pauseMs, SYNC_INTERVAL_MS_MIN, SYNC_INTERVAL_MS_MAX);
             report(current, report);
         }
+        if (current.hasPair() && hasWork(current) && cuts().isDue(current)) {
+            copyCut(current);
+        }
+    }
+
+    private CutCopier cuts() {
+        if (cuts == null) {
+            cuts = new CutCopier(link);
+        }
+        return cuts;
+    }
+
+    private void copyCut(Link current) {
+        boolean hasFailed = false;
+        try {
+            var cluster = connect(current);
+            abortable.set(cluster);
+            abortForCutover();
+            cuts().step(cluster);
+        } catch (LinkException _) {
+            hasFailed = true; // The link shows the reason if it lasts.
+        } finally {
+            if (abortable.getAndSet(null) == null || hasFailed) {
+                disconnect();
+            }
+        }
     }
 
     private boolean hasWork(Link current) {
@@ -190,7 +218,9 @@ public final class LinkController implements Runnable {
     /// while a cutover waits for it.
     private void abortForCutover() {
         var current = node.link();
-        var cluster = current != null && current.hasCutover() ? abortable.getAndSet(null) : null;
+        boolean isUrgent =
+                current != null && (current.hasCutover() || Pairs.is(current, PairRole.PROMOTING));
+        var cluster = isUrgent ? abortable.getAndSet(null) : null;
         if (cluster != null) {
             Thread.ofVirtual().start(cluster::close);
         }
@@ -215,8 +245,6 @@ public final class LinkController implements Runnable {
     private void continuePromotion(Link current) {
         disconnect();
         try {
-            new LocalGroups(link, link.topics().stream().filter(Links::isCopy).toList())
-                    .renewCopies();
             link.apply(
                     current,
                     PairChange.newBuilder().setEndPromotion(PairChange.Step.getDefaultInstance()));

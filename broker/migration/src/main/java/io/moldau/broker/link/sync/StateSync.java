@@ -2,6 +2,7 @@ package io.moldau.broker.link.sync;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.cut.CutCopier;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.proto.link.Link;
@@ -30,6 +31,16 @@ record StateSync(LinkContext link, TopicSync topicSync) {
         notices.addAll(topics.notices());
         notices.addAll(AccessSync.run(link, source));
         var copies = topicsIn(State.COPYING);
+        if (current.hasPair()) {
+            // Between switchovers, the controller copies the cuts on a schedule of their own.
+            var waitingFor = isFinal ? new CutCopier(link).copyNow(source) : "";
+            if (!waitingFor.isEmpty()) {
+                throw LinkException.retriable("the copy of the offsets needs " + waitingFor);
+            }
+            return new Result(
+                    topics.skipped(),
+                    SourceGroups.read(link, source, isFinal ? copies : List.of(), isFinal));
+        }
         var groups = SourceGroups.read(link, source, copies, isFinal);
         notices.addAll(new OffsetSync(link, source, copies, isFinal).copyFromSource(groups));
         notices.addAll(

@@ -1,0 +1,72 @@
+package io.moldau.cli.link;
+
+import static io.moldau.cli.link.LinkNode.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.link.Cuts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PairOffsetsTest {
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    private static LinkNode primary;
+    private static LinkNode standby;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        primary = new LinkNode(directory.resolve("primary"));
+        standby = new LinkNode(directory.resolve("standby"));
+        primary.createTopic("orders", Map.of());
+        primary.produce("orders", "a", "b", "c");
+        standby.standByFor(primary);
+    }
+
+    @AfterAll
+    static void stop() {
+        standby.close();
+        primary.close();
+    }
+
+    @Test
+    void standbyFollowsResetsAndDeletions() throws Exception {
+        for (var group : List.of("reset", "emptied", "deleted")) {
+            primary.commit(group, "orders", new OffsetAndMetadata(3));
+        }
+        standby.run("link status dr --wait");
+        assertThat(standby.committed("deleted", "orders").offset()).isEqualTo(3);
+
+        primary.commit("reset", "orders", new OffsetAndMetadata(1, "note"));
+        primary.admin().deleteConsumerGroupOffsets("emptied", Set.of(ORDERS)).all().get();
+        primary.admin().deleteConsumerGroups(List.of("deleted")).all().get();
+        standby.run("link status dr --wait");
+
+        assertThat(standby.committed("reset", "orders"))
+                .isEqualTo(new OffsetAndMetadata(1, "note"));
+        assertThat(standby.committed("emptied", "orders")).isNull();
+        assertThat(standby.committed("deleted", "orders")).isNull();
+    }
+
+    @Test
+    void standbyFollowsTheLogStartOnlyAsFarAsItsCut() throws Exception {
+        var purged = new TopicPartition("purged", 0);
+        primary.createTopic("purged", Map.of());
+        primary.produce("purged", "a", "b");
+        standby.awaitRecords("purged", "0=a", "1=b");
+        assertThat(Cuts.startLimit(standby.image().links(), "purged", 0)).isZero();
+
+        primary.admin().deleteRecords(Map.of(purged, RecordsToDelete.beforeOffset(1))).all().get();
+
+        eventually().until(() -> standby.read("purged").equals(List.of("1=b")));
+        assertThat(Cuts.startLimit(standby.image().links(), "purged", 0)).isEqualTo(1);
+    }
+}
