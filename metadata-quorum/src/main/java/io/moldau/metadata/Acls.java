@@ -1,6 +1,7 @@
 package io.moldau.metadata;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -65,6 +66,14 @@ public final class Acls {
     public Acls plus(AclBinding acl) {
         var entries = byPattern.getOrDefault(acl.pattern(), HashTreePSet.empty());
         return new Acls(byPattern.plus(acl.pattern(), entries.plus(acl.entry())));
+    }
+
+    public Acls plusAll(Collection<AclBinding> added) {
+        var all = this;
+        for (var acl : added) {
+            all = all.plus(acl);
+        }
+        return all;
     }
 
     public Acls minus(AclBinding acl) {

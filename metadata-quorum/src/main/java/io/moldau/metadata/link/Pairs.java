@@ -40,6 +40,12 @@ public final class Pairs {
                         && positionOf(peer.getRole()) > positionOf(known.getRole()));
     }
 
+    /// Returns the value of the pair's `StateSerial` in its current epoch.
+    public static long serialOf(Pair pair) {
+        var serial = pair.getStateSerial();
+        return serial.getEpoch() == pair.getOwn().getEpoch() ? serial.getValue() : 0;
+    }
+
     private static int positionOf(PairRole role) {
         return switch (role) {
             case PROMOTING, UNRECOGNIZED -> 0;

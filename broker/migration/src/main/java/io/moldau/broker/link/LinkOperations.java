@@ -11,6 +11,7 @@ import io.moldau.broker.link.source.SourceSchemaIds;
 import io.moldau.broker.link.sync.AccessSync;
 import io.moldau.broker.link.sync.CatchUp;
 import io.moldau.broker.link.sync.SourceCheck;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.link.Links;
@@ -92,7 +93,12 @@ record LinkOperations(LinkContext link) {
             throw new LinkException("The link %s already exists.".formatted(link.name()));
         }
         var response = LinkResponse.newBuilder();
-        var settings = withoutUnsupported(request.getSettings(), response);
+        var settings =
+                withoutUnsupported(request.getSettings(), response).toBuilder()
+                        .setAllowsWeakerProtection(
+                                request.getAllowsWeakerProtection()
+                                        && link.image().supports(FeatureLevel.STANDBY_PAIRS))
+                        .build();
         CutoverOperations.compile(settings.getTopics());
         var source = new SourceConfig(link.name(), settings);
         var checked =
@@ -108,7 +114,13 @@ record LinkOperations(LinkContext link) {
                                         .setSeed(ThreadLocalRandom.current().nextInt()));
         if (request.hasStandby()) {
             var standby = withoutUnsupported(request.getStandby(), LinkResponse.newBuilder());
-            new PairSetup(link).create(create.getCreateBuilder(), standby, request.getDryRun());
+            response.addAllNotices(
+                    new PairSetup(link)
+                            .create(
+                                    create.getCreateBuilder(),
+                                    standby,
+                                    checked.partitionCounts().keySet(),
+                                    request.getDryRun()));
         } else if (request.getDryRun()) {
             link.validate(create);
         } else {
@@ -232,7 +244,7 @@ record LinkOperations(LinkContext link) {
             hasDeletedCopies = AccessSync.deleteCopies(link, link.requireLink());
         }
         link.apply(LinkChange.newBuilder().setDelete(DeleteLink.getDefaultInstance()));
-        if (current.getCopiesCount() > 0) {
+        if (AccessSync.hasCopies(current)) {
             response.addNotices(
                     hasDeletedCopies
                             ? "The ACLs and quotas that the link had copied were deleted too."

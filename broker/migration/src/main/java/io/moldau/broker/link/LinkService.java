@@ -2,11 +2,14 @@ package io.moldau.broker.link;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.state.PeerConnection;
+import io.moldau.broker.link.state.StateService;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the requests of `moldau link`, each on a thread of its own, because they wait for the
 /// source and for the quorum. Thread-safe.
@@ -20,12 +23,16 @@ public final class LinkService {
     private final Semaphore operatorPermits = new Semaphore(REQUESTS_MAX);
     private final Semaphore peerPermits = new Semaphore(PEER_REQUESTS_MAX);
 
+    /// Created by the first request of a peer, so that other nodes do not load its classes.
+    private @Nullable StateService states;
+
     public LinkService(ReplicaManager replicaManager) {
         this.replicaManager = replicaManager;
     }
 
     /// @param context that of the link which the request names
-    public CompletableFuture<LinkResponse> handle(LinkContext context, LinkRequest request) {
+    public CompletableFuture<LinkResponse> handle(
+            LinkContext context, LinkRequest request, PeerConnection connection) {
         boolean isPeer = request.hasPeer();
         var permits = isPeer ? peerPermits : operatorPermits;
         var threads = isPeer ? Thread.ofVirtual() : Thread.ofPlatform().daemon(true);
@@ -37,25 +44,29 @@ public final class LinkService {
                             true));
         }
         return CompletableFuture.supplyAsync(
-                        () -> run(context, request), threads.name("link-request")::start)
+                        () -> run(context, request, connection),
+                        threads.name("link-request")::start)
                 .whenComplete((_, _) -> permits.release());
     }
 
-    private LinkResponse run(LinkContext context, LinkRequest request) {
+    private LinkResponse run(LinkContext context, LinkRequest request, PeerConnection connection) {
         try {
             if (request.hasPeer()) {
-                new PeerOperations(context).beforeBarrier(request.getPeer());
+                new PeerOperations(context, connection, states()).beforeBarrier(request.getPeer());
             }
             if (!request.getPeer().getCut().getProbe()) {
                 context.awaitCurrentImage();
             }
-            return dispatch(context, request).setNowMs(context.clock().wallMs()).build();
+            return dispatch(context, request, connection)
+                    .setNowMs(context.clock().wallMs())
+                    .build();
         } catch (LinkException e) {
             return error(e.getMessage(), e.isRetriable());
         }
     }
 
-    private LinkResponse.Builder dispatch(LinkContext context, LinkRequest request)
+    private LinkResponse.Builder dispatch(
+            LinkContext context, LinkRequest request, PeerConnection connection)
             throws LinkException {
         var operations = new LinkOperations(context);
         return switch (request.getKindCase()) {
@@ -73,10 +84,18 @@ public final class LinkService {
             case REVERSE -> new CutoverOperations(context).reverse(request.getReverse());
             case SWITCHOVER ->
                     new SwitchoverOperations(context).switchOver(request.getSwitchover());
-            case PEER -> new PeerOperations(context).handle(request.getPeer());
+            case PEER ->
+                    new PeerOperations(context, connection, states()).handle(request.getPeer());
             case KIND_NOT_SET ->
                     throw new LinkException("This node does not support the request; upgrade it.");
         };
+    }
+
+    private synchronized StateService states() {
+        if (states == null) {
+            states = new StateService();
+        }
+        return states;
     }
 
     private static LinkResponse error(String message, boolean isRetriable) {

@@ -4,6 +4,7 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.broker.link.state.StandbyCheck;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.JoinRequest;
@@ -17,6 +18,9 @@ import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PairState;
 import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.PeerResponse;
+import io.moldau.proto.link.StateRecord;
+import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 
@@ -36,10 +40,12 @@ record PairSetup(LinkContext link) {
         }
     }
 
-    /// Runs in the standby.
+    /// Runs in the standby, and returns what the operator must know.
     ///
     /// @param standby how the primary connects to this cluster
-    void create(CreateLink.Builder create, LinkSettings standby, boolean isDryRun)
+    /// @param readable the primary's topics that the link's user may read
+    List<String> create(
+            CreateLink.Builder create, LinkSettings standby, Set<String> readable, boolean isDryRun)
             throws LinkException {
         var existing = link.link();
         var known = existing == null ? Pair.getDefaultInstance() : existing.getPair();
@@ -49,6 +55,8 @@ record PairSetup(LinkContext link) {
                         .setBootstrapServers(standby.getBootstrapServers())
                         .putAllClientConfig(standby.getClientConfigMap())
                         .setThrottleBytes(create.getSettings().getThrottleBytes())
+                        .setStateSerial(Pairs.serialOf(known))
+                        .setAllowsWeakerProtection(create.getSettings().getAllowsWeakerProtection())
                         .setDryRun(isDryRun);
         var request =
                 PeerRequest.newBuilder()
@@ -56,7 +64,11 @@ record PairSetup(LinkContext link) {
                         .setState(known.getOwn())
                         .setJoin(join);
         PairState primary;
+        List<String> notices;
         try (var peer = new PeerClient(new SourceConfig(link.name(), create.getSettings()))) {
+            notices =
+                    new StandbyCheck(link, peer, join.build())
+                            .run(readable, standby, join.getAllowsWeakerProtection());
             primary =
                     peer.send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request))
                             .getPeer()
@@ -70,6 +82,7 @@ record PairSetup(LinkContext link) {
                             .setSinceMs(link.clock().wallMs()));
             link.apply(LinkChange.newBuilder().setCreate(create));
         }
+        return notices;
     }
 
     /// Prepares the deletion of the link in this cluster, and returns what remains to be done.
@@ -119,6 +132,7 @@ record PairSetup(LinkContext link) {
                         .setBootstrapServers(join.getBootstrapServers())
                         .putAllClientConfig(join.getClientConfigMap())
                         .setThrottleBytes(join.getThrottleBytes())
+                        .setAllowsWeakerProtection(join.getAllowsWeakerProtection())
                         .setTopics(ALL_TOPICS);
         var create =
                 LinkChange.newBuilder()
@@ -131,6 +145,11 @@ record PairSetup(LinkContext link) {
             link.validate(create);
         } else {
             link.apply(create);
+            link.apply(
+                    link.requireLink(),
+                    PairChange.newBuilder()
+                            .setRecordState(
+                                    StateRecord.newBuilder().setSerial(join.getStateSerial())));
         }
         return PeerResponse.newBuilder();
     }

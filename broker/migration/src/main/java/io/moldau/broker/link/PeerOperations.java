@@ -3,6 +3,8 @@ package io.moldau.broker.link;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.cut.CutServer;
+import io.moldau.broker.link.state.PeerConnection;
+import io.moldau.broker.link.state.StateService;
 import io.moldau.broker.link.switchover.HandoverOperations;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkResponse;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 
 /// The requests of the other cluster of a pair. They block.
 @NullMarked
-record PeerOperations(LinkContext link) {
+record PeerOperations(LinkContext link, PeerConnection connection, StateService states) {
     /// Stops this node's writes if the sender was promoted, even while the quorum is unavailable.
     void beforeBarrier(PeerRequest request) {
         var current = link.link();
@@ -28,7 +30,7 @@ record PeerOperations(LinkContext link) {
             return LinkResponse.newBuilder()
                     .setPeer(PeerResponse.newBuilder().setState(before.getPair().getOwn()));
         }
-        if (!request.hasJoin()) {
+        if (!request.hasJoin() && !request.hasInspectState()) {
             checkSender(request);
             link.observe(request.getState());
         }
@@ -49,6 +51,13 @@ record PeerOperations(LinkContext link) {
                                     new HandoverOperations(link)
                                             .handle(request.getState(), request.getHandover()));
             case CUT -> PeerResponse.newBuilder().setCut(CutServer.serve(link, request.getCut()));
+            case READ_STATE ->
+                    PeerResponse.newBuilder()
+                            .setCopiedState(states.read(link, request.getReadState(), connection));
+            case INSPECT_STATE ->
+                    PeerResponse.newBuilder()
+                            .setCopiedState(
+                                    states.inspect(link, request.getInspectState(), connection));
             case KIND_NOT_SET -> PeerResponse.newBuilder();
         };
     }

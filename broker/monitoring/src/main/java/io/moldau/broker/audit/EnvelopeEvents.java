@@ -18,6 +18,7 @@ import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
 import io.moldau.proto.link.PeerRequest;
+import io.moldau.proto.link.ReadStateResponse;
 import io.moldau.proto.tiering.StoreCall;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -220,8 +221,35 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                     event -> event.with("clusterId", request.getClusterId()))
                             : null;
             case CUT -> null;
+            case READ_STATE ->
+                    request.getReadState().getWithKeys() ? sentKeys(name, request) : null;
+            case INSPECT_STATE -> null;
             case KIND_NOT_SET -> null;
         };
+    }
+
+    /// A standby asks every few seconds, so a response without keys has no event.
+    private static Pending<EnvelopeResponseData> sentKeys(String name, PeerRequest request) {
+        var sent =
+                link(
+                        "SendScramKeys",
+                        name,
+                        event -> event.with("clusterId", request.getClusterId()));
+        return new Pending<>(
+                sent.request(),
+                response ->
+                        response.errorCode() != Errors.NONE.code() || hasKeys(response)
+                                ? sent.events().apply(response)
+                                : List.of());
+    }
+
+    private static boolean hasKeys(EnvelopeResponseData response) {
+        return read(response, LinkResponse::parseFrom)
+                .getPeer()
+                .getCopiedState()
+                .getPartsList()
+                .stream()
+                .anyMatch(ReadStateResponse.Part::getHasKeys);
     }
 
     private static @Nullable Pending<EnvelopeResponseData> describe(BackupCall call) {

@@ -10,6 +10,7 @@ import io.moldau.broker.link.LinkManager;
 import io.moldau.broker.link.LinkMetrics;
 import io.moldau.broker.link.LinkService;
 import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.proto.link.LinkRequest;
@@ -54,7 +55,21 @@ final class LinkSubsystem implements Subsystem {
                         LinkRequest.class,
                         (client, request) ->
                                 service.handle(
-                                        contextOf(client, request, shared.metadata()), request)));
+                                        contextOf(client, request, shared.metadata()),
+                                        request,
+                                        connectionOf(client))));
+    }
+
+    private PeerConnection connectionOf(RequestContext client) {
+        var connection = client.connection();
+        boolean usesTls =
+                node.settings().current().listeners().stream()
+                        .anyMatch(listener ->
+                                listener.name().equals(client.listener()) && listener.usesTls());
+        boolean isLoopback =
+                connection.clientAddress().getAddress().isLoopbackAddress()
+                        && connection.localAddress().getAddress().isLoopbackAddress();
+        return new PeerConnection(client.basePrincipal().toString(), usesTls || isLoopback);
     }
 
     /// When a command returns, a client must find its effect on every node.

@@ -50,6 +50,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case LEAVE -> leave();
             case COPY_TRANSACTIONAL_IDS ->
                     TransactionalIds.copy(link, change.getCopyTransactionalIds(), image);
+            case RECORD_STATE -> PairStateDecisions.record(link, change, image);
             case BEGIN_REWINDS -> new RewindDecisions(image).begin(link, change);
             case UNANSWERED -> recordUnanswered();
             case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
@@ -191,6 +192,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         changed.getPairBuilder()
                 .setOwn(own().toBuilder().setRole(role).setEpoch(epoch))
                 .setSinceMs(change.getTimeMs())
+                .clearCopiedMs()
                 .clearHandover()
                 .clearLastHandoverId();
         return changed;

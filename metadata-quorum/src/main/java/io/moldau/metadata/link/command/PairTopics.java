@@ -12,6 +12,7 @@ import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.NullMarked;
 
@@ -59,6 +60,10 @@ final class PairTopics {
                                         .setTopicId(topic.id().toString())
                                         .setSourceTopicId(
                                                 earlier == null ? "" : earlier.getSourceTopicId())
+                                        .putAllDefaultOverrides(
+                                                earlier == null
+                                                        ? Map.of()
+                                                        : earlier.getDefaultOverridesMap())
                                         .setState(State.COPYING)
                                         .putAllCuts(
                                                 CutDecisions.atLogEnds(topic.partitions().size()))

@@ -104,7 +104,13 @@ final class LinkResource {
                 progress.topics().size(),
                 progress.failedTopics(),
                 progress.reportedLagRecords(),
-                problem.isEmpty() ? progress.firstTopicProblem().orElse(null) : problem,
+                problem.isEmpty()
+                        ? progress.firstTopicProblem()
+                                .or(() ->
+                                        link.getReport().getStateProblemsList().stream()
+                                                .findFirst())
+                                .orElse(null)
+                        : problem,
                 link.hasComparison() ? reportOf(link.getComparison()) : null,
                 progress.lagSeconds(),
                 progress.notices());

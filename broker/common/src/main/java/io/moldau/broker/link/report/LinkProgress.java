@@ -87,6 +87,7 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
         if (!link.getReport().getProblem().isEmpty()) {
             problems.add(link.getReport().getProblem() + ".");
         }
+        problems.addAll(link.getReport().getStateProblemsList());
         remainingFence().ifPresent(problems::add);
 
         for (var topic : topics) {

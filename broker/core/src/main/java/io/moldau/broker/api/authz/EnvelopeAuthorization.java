@@ -12,6 +12,7 @@ import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.backup.TopicRestore;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.PeerRequest;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -51,12 +52,20 @@ final class EnvelopeAuthorization {
                     missingPermission(context, call.getRestore())
                             .map(missing -> response(Errors.TOPIC_AUTHORIZATION_FAILED, missing));
             case LinkRequest link
-                    when link.getPeer().hasJoin() && !context.authorize(ALTER, Resource.CLUSTER) ->
+                    when needsAlter(link.getPeer())
+                            && !context.authorize(ALTER, Resource.CLUSTER) ->
                     Optional.of(response(Errors.CLUSTER_AUTHORIZATION_FAILED, ""));
             case LinkRequest link when !allows(context, link) ->
                     Optional.of(response(Errors.TOPIC_AUTHORIZATION_FAILED, ""));
             case null, default -> Optional.empty();
         };
+    }
+
+    /// Only a client that may set every password may join a pair, or read the users' SCRAM keys.
+    private static boolean needsAlter(PeerRequest request) {
+        return request.hasJoin()
+                || request.hasInspectState()
+                || request.getReadState().getWithKeys();
     }
 
     /// An Envelope has no error message, so its data names the missing permission.

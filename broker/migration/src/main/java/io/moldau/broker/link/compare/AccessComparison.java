@@ -4,11 +4,11 @@ import static io.moldau.broker.text.NameLists.summary;
 
 import io.moldau.broker.link.common.TopicAcls;
 import io.moldau.broker.link.report.Findings;
+import io.moldau.broker.link.source.AccessFindings;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.setting.Authorizers;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaKey;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,10 @@ record AccessComparison(Scope scope) {
             }
             return;
         }
-        if (!isEnforced) {
+        if (!isEnforced && scope.source().config().settings().getAllowsWeakerProtection()) {
+            findings.note(
+                    "as --allow-weaker-protection permits, this cluster does not enforce ACLs");
+        } else if (!isEnforced) {
             findings.differs(
                     "authorizer",
                     "source",
@@ -42,13 +45,7 @@ record AccessComparison(Scope scope) {
         for (var acl : relevant(all)) {
             findings.compared();
             if (here.contains(acl) != there.contains(acl)) {
-                findings.differs(
-                        here.contains(acl) ? "only-here" : "only-source",
-                        acl.entry().principal().replaceFirst("^User:", ""),
-                        "only %s has %s"
-                                .formatted(
-                                        here.contains(acl) ? "this cluster" : "the source",
-                                        TopicAcls.describe(acl)));
+                AccessFindings.reportAcl(acl, here.contains(acl), findings);
             } else if (acl.equals(SourceAccess.fenceOf(acl.pattern().name()))) {
                 reportFence(acl.pattern().name(), findings);
             }
@@ -89,40 +86,7 @@ record AccessComparison(Scope scope) {
     }
 
     void compareQuotas(Map<QuotaEntity, Map<QuotaKey, Double>> there, Findings findings) {
-        var here = scope.link().image().quotas();
-        var entities = new HashSet<>(there.keySet());
-        entities.addAll(here.keySet());
-        for (var entity : entities) {
-            findings.compared();
-            if (!here.containsKey(entity) || !there.containsKey(entity)) {
-                findings.differs(
-                        here.containsKey(entity) ? "only-here" : "only-source",
-                        describe(entity),
-                        "only %s has a quota for %s"
-                                .formatted(
-                                        here.containsKey(entity) ? "this cluster" : "the source",
-                                        describe(entity)));
-            } else if (!there.get(entity).equals(here.get(entity))) {
-                findings.differs(
-                        "values",
-                        describe(entity),
-                        "the quotas for %s have different values".formatted(describe(entity)));
-            }
-        }
-    }
-
-    private static String describe(QuotaEntity entity) {
-        var parts = new ArrayList<String>();
-        if (entity.user() != null) {
-            parts.add("user " + entity.user());
-        }
-        if (entity.clientId() != null) {
-            parts.add("client ID " + entity.clientId());
-        }
-        if (entity.ip() != null) {
-            parts.add("IP " + entity.ip());
-        }
-        return String.join(" and ", parts);
+        AccessFindings.compareQuotas(scope.link().image().quotas(), there, findings);
     }
 
     /// The cluster to which the clients move needs every credential of the other one.

@@ -10,6 +10,7 @@ import io.moldau.broker.link.report.Findings;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
+import io.moldau.broker.link.state.StateComparison;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.CompareRequest.LocalLog;
 import io.moldau.proto.link.Comparison;
@@ -93,7 +94,7 @@ public final class ClusterComparison {
         }
     }
 
-    private Comparison.Builder run(GroupReader reader, List<LocalLog> logs, Baseline baseline) {
+    private void compareThroughAdminClient() {
         var source = scope.source();
         var settings = source.config().settings();
         var topics = new TopicComparison(scope);
@@ -112,6 +113,17 @@ public final class ClusterComparison {
                 Subject.USERS,
                 false,
                 findings -> access.compareUsers(SourceAccess.users(source), findings));
+    }
+
+    private Comparison.Builder run(GroupReader reader, List<LocalLog> logs, Baseline baseline) {
+        var source = scope.source();
+        var settings = source.config().settings();
+        boolean isPair = scope.hasLink() && scope.link().image().links().pairLink() != null;
+        if (isPair) {
+            StateComparison.run(scope.link(), source.peer(), scope.selects(), report);
+        } else {
+            compareThroughAdminClient();
+        }
         var sourceLogs = SourceLogs.read(source.config(), scope.partitions());
         new LogComparison(scope, logs, baseline, report).compare(sourceLogs);
         check(
@@ -125,7 +137,9 @@ public final class ClusterComparison {
                     check(
                             Subject.SETTINGS,
                             false,
-                            shared -> groups.compareShareSettings(there.shareGroups(), shared));
+                            shared ->
+                                    groups.compareShareSettings(
+                                            isPair ? Set.of() : there.shareGroups(), shared));
                 });
         return report;
     }

@@ -141,6 +141,9 @@ public final class LinkWorker implements Runnable {
                     if (task != null
                             && (task.leaderEpoch != state.leaderEpoch()
                                     || !task.partition.equals(partition)
+                                    || !task.topic
+                                            .getSourceTopicId()
+                                            .equals(topic.getSourceTopicId())
                                     || task.topic.getState() != topic.getState())) {
                         task.cancel();
                     }

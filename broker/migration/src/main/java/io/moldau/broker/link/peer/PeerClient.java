@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 @NullMarked
 public final class PeerClient implements AutoCloseable {
+    /// The message of a request that the other cluster has not authorized.
+    public static final String DENIED =
+            "the link's user needs the operations ClusterAction and Alter on the other cluster";
+
     private final SourceConfig config;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable ClusterClient client;
@@ -106,9 +110,7 @@ public final class PeerClient implements AutoCloseable {
                                         .setRequestData(ByteBuffer.wrap(request.toByteArray())));
         return switch (Errors.forCode(envelope.errorCode())) {
             case NONE -> LinkResponse.parseFrom(envelope.responseData());
-            case CLUSTER_AUTHORIZATION_FAILED ->
-                    throw new LinkException(
-                            "the link's user needs the operations ClusterAction and Alter on the other cluster");
+            case CLUSTER_AUTHORIZATION_FAILED -> throw new LinkException(DENIED);
             default -> throw new IOException(ClusterClient.describe(envelope.errorCode()));
         };
     }

@@ -6,6 +6,7 @@ import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
 import io.moldau.proto.link.LinkedTopic;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -93,6 +94,20 @@ public final class SourceAccess {
         values.forEach(
                 (name, value) -> QuotaKey.forName(name).ifPresent(key -> known.put(key, value)));
         return known;
+    }
+
+    public static String describe(QuotaEntity entity) {
+        var parts = new ArrayList<String>();
+        if (entity.user() != null) {
+            parts.add("user " + entity.user());
+        }
+        if (entity.clientId() != null) {
+            parts.add("client ID " + entity.clientId());
+        }
+        if (entity.ip() != null) {
+            parts.add("IP " + entity.ip());
+        }
+        return String.join(" and ", parts);
     }
 
     public static QuotaEntity entityOf(ClientQuotaEntity entity) {

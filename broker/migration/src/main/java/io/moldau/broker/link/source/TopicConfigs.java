@@ -59,7 +59,13 @@ public record TopicConfigs(Map<String, String> overrides, SortedSet<String> unsu
                     "leader.replication.throttled.replicas",
                     "follower.replication.throttled.replicas");
 
-    /// Each cluster has its own object store, or none, so a link neither copies nor changes these.
+    /// Returns true for a setting whose value is valid only in its own cluster.
+    public static boolean namesBrokers(String name) {
+        return IGNORED.contains(name);
+    }
+
+    /// Each cluster has its own object store, or none, so a plain link neither copies nor changes
+    /// these.
     public static boolean isForTieredStorage(String name) {
         return name.startsWith("remote.") || name.startsWith("local.retention.");
     }

@@ -6,8 +6,8 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.GroupList;
-import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.link.state.PairStateCopy;
 import io.moldau.proto.link.DescribeRequest;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkRequest;
@@ -30,8 +30,7 @@ record ReversalCheck(LinkContext link) {
             if (!gaps.isEmpty()) {
                 throw new LinkException(gaps.getFirst().reason());
             }
-            var _ = SourceAccess.acls(link, standby);
-            var _ = SourceAccess.quotas(standby);
+            PairStateCopy.checkReadable(link, standby.peer());
         } catch (LinkException e) {
             throw new LinkException(
                     "as a standby, it could not copy from %s (%s). Correct the permissions, or its address and credentials with 'moldau link resume %s --from … --source-config …' in the primary"

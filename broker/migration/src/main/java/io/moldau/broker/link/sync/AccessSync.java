@@ -1,18 +1,21 @@
 package io.moldau.broker.link.sync;
 
+import static io.moldau.broker.text.NameLists.summary;
+
+import io.moldau.broker.config.ReadProtection;
 import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.common.CommandBatches;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.TopicAcls;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.text.Json;
+import io.moldau.metadata.Acls;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;
 import io.moldau.metadata.MetadataCommand.CreateAcl;
 import io.moldau.metadata.MetadataCommand.DeleteAcl;
-import io.moldau.metadata.MetadataCommand.QuotaChange;
-import io.moldau.metadata.Outcome;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
@@ -29,23 +32,30 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
-/// Copies the source's ACLs and client quotas. It changes and deletes only those that it created,
-/// whose keys the link records before they are created.
+/// Copies the source's ACLs and client quotas for a link that is not part of a pair. It changes and
+/// deletes those that it created, whose keys the link records before they are created.
+///
+/// It also records the Allow ACLs that both clusters have, and deletes one that the source revokes,
+/// unless this cluster may need it for its own topics or administrators. It then reports a problem.
 ///
 /// Once an application has moved, the operator may remove or restrict its access in the source. The
 /// link therefore gives up the ACLs of promoted topics ([TopicAcls]) and, because a quota names no
 /// topic, all existing quotas at the first promotion.
 public final class AccessSync {
     private static final int KEYS_PER_COMMAND = 1_000;
+
+    /// Precedes the key of an ACL that both clusters had, and that the link has not created.
+    private static final String SHARED = "shared";
+
+    /// @param notices what was left out
+    /// @param problems what allows more here than in the source
+    record Result(List<String> notices, List<String> problems) {}
 
     private final LinkContext link;
 
@@ -57,6 +67,7 @@ public final class AccessSync {
     private final List<MetadataCommand> creations = new ArrayList<>();
     private final List<MetadataCommand> deletions = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
 
     private AccessSync(LinkContext link, Link current) {
         this.link = link;
@@ -103,11 +114,15 @@ public final class AccessSync {
         return true;
     }
 
-    /// Returns what was left out.
-    static List<String> run(LinkContext link, SourceCluster source) throws LinkException {
+    /// Returns true if the link has created ACLs or quotas that still follow the source.
+    public static boolean hasCopies(Link link) {
+        return link.getCopiesList().stream().anyMatch(key -> !key.startsWith(SHARED));
+    }
+
+    static Result run(LinkContext link, SourceCluster source) throws LinkException {
         var current = link.link();
         return current == null || current.getPromoted()
-                ? List.of()
+                ? new Result(List.of(), List.of())
                 : new AccessSync(link, current).run(source);
     }
 
@@ -122,18 +137,23 @@ public final class AccessSync {
         }
     }
 
-    private void readAcls(SourceCluster source) throws LinkException {
+    /// Returns the source's ACLs, or null if the link copies none.
+    private @Nullable Set<AclBinding> readAcls(SourceCluster source) throws LinkException {
         var acls = current.getSettings().getSkipAcls() ? null : SourceAccess.acls(link, source);
         if (acls != null) {
             compareAcls(acls, source.config());
         }
+        return acls;
     }
 
-    private List<String> run(SourceCluster source) throws LinkException {
+    private Result run(SourceCluster source) throws LinkException {
+        Set<AclBinding> wanted = null;
         try {
-            readAcls(source);
+            wanted = readAcls(source);
         } catch (LinkException e) {
-            notices.add("ACLs are not copied (%s).".formatted(e.getMessage()));
+            problems.add(
+                    "ACLs are not copied, so one that the source revokes still applies here (%s)."
+                            .formatted(e.getMessage()));
         }
         try {
             if (!current.getSettings().getSkipQuotas()) {
@@ -143,14 +163,34 @@ public final class AccessSync {
             notices.add("Quotas are not copied (%s).".formatted(e.getMessage()));
         }
         apply();
-        return notices;
+        if (wanted != null) {
+            reportExposure(wanted);
+        }
+        return new Result(notices, problems);
+    }
+
+    /// Reports a client that the remaining ACLs let read a copy, but not its original.
+    private void reportExposure(Set<AclBinding> wanted) {
+        var local = ReadProtection.of(link.image(), link.settings().get());
+        var here = local.acls();
+        if (here == null
+                || (here.size() == wanted.size() && wanted.stream().allMatch(here::contains))) {
+            return;
+        }
+        var original =
+                new ReadProtection(
+                        local.requiresLogin(), Acls.EMPTY.plusAll(wanted), local.allowsIfNoAcl());
+        local.exposureOf(link.topicNames(Links::isCopy), original)
+                .map(
+                        "The ACLs of this cluster allow more than the source's: %s. Remove that access here, or allow it in the source; 'moldau link verify' lists the ACLs."
+                                ::formatted)
+                .ifPresent(
+                        current.getSettings().getAllowsWeakerProtection()
+                                ? notices::add
+                                : problems::add);
     }
 
     /// Returns false if it has left out a valid change.
-    ///
-    /// No state in between may allow what neither the old nor the new ACLs allow. Deny ACLs are
-    /// therefore created first and deleted last. Allow ACLs are created before others are deleted,
-    /// because `allow.everyone.if.no.acl.found` opens a topic that has no ACL.
     private boolean apply() throws LinkException {
         var latest = link.link();
         if (latest == null || latest.getPaused() || latest.getPromoted()) {
@@ -159,28 +199,18 @@ public final class AccessSync {
         for (var keys : parts(added)) {
             track(TrackCopies.newBuilder().addAllAdded(keys));
         }
-        var created = creations.stream().collect(Collectors.partitioningBy(AccessSync::restricts));
-        var deleted = deletions.stream().collect(Collectors.partitioningBy(AccessSync::restricts));
-        boolean isDenied = submitAll(created.getOrDefault(true, List.of()));
-        boolean isCreated = isDenied && submitAll(created.getOrDefault(false, List.of()));
-        // A revocation does not wait for a creation that was rejected.
-        if (!submitAll(deleted.getOrDefault(true, List.of()))
-                || !isDenied
-                || !submitAll(deleted.getOrDefault(false, List.of()))) {
-            return false;
-        }
-        for (var keys : parts(removed)) {
+        var changes = new ArrayList<>(creations);
+        changes.addAll(deletions);
+        var batches = new CommandBatches(link);
+        boolean isComplete = batches.submitAclChanges(changes);
+        isComplete &=
+                batches.submitAll(changes.stream().filter(AlterQuotas.class::isInstance).toList());
+        batches.firstRejection()
+                .ifPresent(reason -> notices.add("Some ACLs or quotas were not copied: " + reason));
+        for (var keys : parts(isComplete ? removed : List.of())) {
             track(TrackCopies.newBuilder().addAllRemoved(keys));
         }
-        return isCreated;
-    }
-
-    private static boolean restricts(MetadataCommand command) {
-        return switch (command) {
-            case CreateAcl(var acl) -> acl.entry().permissionType() == AclPermissionType.DENY;
-            case DeleteAcl(var acl) -> acl.entry().permissionType() == AclPermissionType.ALLOW;
-            default -> false;
-        };
+        return isComplete;
     }
 
     private static List<List<String>> parts(List<String> keys) {
@@ -191,28 +221,16 @@ public final class AccessSync {
         link.apply(LinkChange.newBuilder().setTrackCopies(change));
     }
 
-    /// Returns true if all commands were accepted, except invalid ones, which never will be.
-    private boolean submitAll(List<MetadataCommand> commands) {
-        boolean isComplete = true;
-        var reasons = new TreeSet<String>();
-        for (var outcome : commands.stream().map(link::submit).toList()) {
-            if (outcome.join() instanceof Outcome.Rejected(var error, var message)) {
-                isComplete &= error == Errors.INVALID_REQUEST;
-                reasons.add(message);
-            }
-        }
-        if (!reasons.isEmpty()) {
-            notices.add("Some ACLs or quotas were not copied: " + reasons.first());
-        }
-        return isComplete;
-    }
-
     private void compareAcls(Set<AclBinding> wanted, SourceConfig config) {
         var local = link.image().acls();
         var all = new HashSet<>(wanted);
         local.forEach(all::add);
         var released = new TopicAcls(promoted, all);
         var stillCopied = new TopicAcls(link.topicNames(Links::isCopy), all);
+        var others = new TopicAcls(otherTopics(), all);
+        var stale = new HashSet<>(copies);
+        stale.removeIf(key -> !key.startsWith(SHARED));
+        var kept = new ArrayList<String>();
         int diverged = 0;
         for (var acl : all) {
             var key = keyOf(acl);
@@ -229,13 +247,42 @@ public final class AccessSync {
             } else if (follows(acl, config) && !wanted.contains(acl) && copies.contains(key)) {
                 removed.add(key);
                 deletions.add(new DeleteAcl(acl));
+            } else if (follows(acl, config)
+                    && !copies.contains(key)
+                    && acl.entry().permissionType() == AclPermissionType.ALLOW) {
+                var shared = SHARED + key;
+                if (wanted.contains(acl)) {
+                    if (!stale.remove(shared)) {
+                        added.add(shared);
+                    }
+                } else if (stale.contains(shared)
+                        && (others.contains(acl) || TopicAcls.isAdministrative(acl))) {
+                    stale.remove(shared);
+                    kept.add(TopicAcls.describe(acl));
+                } else if (stale.contains(shared)) {
+                    deletions.add(new DeleteAcl(acl));
+                }
             }
+        }
+        removed.addAll(stale);
+        if (!kept.isEmpty()) {
+            problems.add(
+                    "The source has revoked ACLs that this cluster had before the link, and may need for its own topics or administrators: %s. They still apply here; remove them, or replace them with narrower ones."
+                            .formatted(summary(kept)));
         }
         if (diverged > 0) {
             notices.add(
                     "ACLs that also apply to promoted topics no longer follow the source, and the clusters differ in %s of them; 'moldau link verify' lists them."
                             .formatted(diverged));
         }
+    }
+
+    /// Returns the topics of this cluster that are not copies of this link.
+    private List<String> otherTopics() {
+        var copied = Set.copyOf(link.topicNames(Links::isCopy));
+        return link.image().topicNames().stream()
+                .filter(name -> !Topic.isInternal(name) && !copied.contains(name))
+                .toList();
     }
 
     private void create(String key, MetadataCommand command) {
@@ -268,23 +315,15 @@ public final class AccessSync {
         wanted.forEach((entity, values) -> {
             var existing = local.get(entity);
             if (existing == null || (!values.equals(existing) && owns(entity))) {
-                create(keyOf(entity), replacement(entity, values));
+                create(keyOf(entity), CommandBatches.quotaReplacement(entity, values));
             }
         });
         for (var entity : local.keySet()) {
             if (!wanted.containsKey(entity) && owns(entity)) {
                 removed.add(keyOf(entity));
-                deletions.add(replacement(entity, Map.of()));
+                deletions.add(CommandBatches.quotaReplacement(entity, Map.of()));
             }
         }
-    }
-
-    private static AlterQuotas replacement(QuotaEntity entity, Map<QuotaKey, Double> values) {
-        return new AlterQuotas(
-                entity,
-                Arrays.stream(QuotaKey.values())
-                        .map(key -> new QuotaChange(key, values.get(key)))
-                        .toList());
     }
 
     /// The keys are stored, so their format must not change.

@@ -135,7 +135,7 @@ final class CutoverRun {
         if (!conditions.hasAllTopics(current, topicSync.run(source, current).skipped().keySet())) {
             return;
         }
-        var notices = new ArrayList<>(AccessSync.run(link, source));
+        var notices = new ArrayList<>(AccessSync.run(link, source).notices());
         var topics = conditions.topicsOf(current);
         // One reading serves both, so a consumer that still commits in the source is no difference.
         var groups = SourceGroups.read(link, source, topics, true);

@@ -51,6 +51,7 @@ public final class LinkController implements Runnable {
 
     private LinkContext link;
     private TopicSync topicSync;
+    private StateSync stateSync;
     private volatile @Nullable SourceCluster source;
 
     /// The client of the periodic synchronization while that runs and can be aborted.
@@ -68,6 +69,7 @@ public final class LinkController implements Runnable {
         this.link = link;
         this.controllerRole = controllerRole;
         this.topicSync = new TopicSync(link);
+        this.stateSync = new StateSync(link, topicSync);
         this.nextSyncMs = link.nowMs();
         this.nextWaitingReportMs = nextSyncMs;
     }
@@ -106,6 +108,7 @@ public final class LinkController implements Runnable {
             link = node.as(current);
             cuts = null;
             topicSync = new TopicSync(link);
+            stateSync = new StateSync(link, topicSync);
             forgetCutover();
             nextSyncMs = link.nowMs();
         }
@@ -234,11 +237,12 @@ public final class LinkController implements Runnable {
             SourceFence.removeObsolete(link, cluster);
             SourceFence.repair(link, cluster);
             if (hasWork(current)) {
-                new StateSync(link, topicSync).run(cluster, current, false, notices);
+                stateSync.run(cluster, current, false, notices);
             }
         } catch (LinkException e) {
             report.setProblem(e.getMessage());
         }
+        stateSync.problems().stream().limit(NOTICES_MAX).forEach(report::addStateProblems);
         return report.addAllNotices(notices.stream().limit(NOTICES_MAX).toList()).build();
     }
 
@@ -256,7 +260,7 @@ public final class LinkController implements Runnable {
     /// Returns what the switchover waits for.
     private String continueSwitchover(Link current) {
         if (switchover == null) {
-            switchover = new SwitchoverRun(link, topicSync, this::connect, current.getCutoverId());
+            switchover = new SwitchoverRun(link, stateSync, this::connect, current.getCutoverId());
         }
         switchover.step(current);
         return switchover.waitingFor();

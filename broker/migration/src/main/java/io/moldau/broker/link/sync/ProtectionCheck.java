@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SecurityDisabledException;
@@ -28,7 +27,7 @@ record ProtectionCheck(LinkContext link, SourceCluster source) {
                 SourceCluster.attempt(source.admin().describeAcls(AclBindingFilter.ANY).values());
         var readable = described.value();
         // With --skip acls, the link may be unable to read them. This cluster's then stand in.
-        var acls = readable == null ? link.image().acls() : plus(Acls.EMPTY, readable);
+        var acls = readable == null ? link.image().acls() : Acls.EMPTY.plusAll(readable);
         var original =
                 new ReadProtection(
                         logsIn(),
@@ -39,7 +38,9 @@ record ProtectionCheck(LinkContext link, SourceCluster source) {
                 here == null || readable == null || source.config().settings().getSkipAcls()
                         ? local
                         : new ReadProtection(
-                                local.requiresLogin(), plus(here, readable), local.allowsIfNoAcl());
+                                local.requiresLogin(),
+                                here.plusAll(readable),
+                                local.allowsIfNoAcl());
         var names = new ArrayList<>(topics);
         names.add(LATER_TOPICS);
         var exposure = copy.exposureOf(names, original);
@@ -55,14 +56,6 @@ record ProtectionCheck(LinkContext link, SourceCluster source) {
                                             ? " The source's allow.everyone.if.no.acl.found counts as false unless the source shows it, which Kafka does not."
                                             : ""));
         }
-    }
-
-    private static Acls plus(Acls acls, Collection<AclBinding> added) {
-        var all = acls;
-        for (var acl : added) {
-            all = all.plus(acl);
-        }
-        return all;
     }
 
     /// The protocol does not reveal whether the source also has a listener without a login.

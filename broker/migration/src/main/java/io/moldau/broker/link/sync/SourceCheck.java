@@ -8,6 +8,7 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.GroupList;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.TopicConfigs;
+import io.moldau.metadata.FeatureLevel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,11 +54,27 @@ public final class SourceCheck {
                 check.checkAccess();
                 check.notices.add(
                         "Broker and group settings, delegation tokens and transactional IDs are not copied; transactional producers get new producer IDs here.");
+                if (canBePrimary(config)) {
+                    check.notices.add(
+                            "The source is a Moldau cluster: for a standby that also has its passwords and schemas, and can exchange roles with it, repeat the command with --standby.");
+                }
             }
-            if (!allowsWeakerProtection) {
+            if (!allowsWeakerProtection && !isPair) {
                 new ProtectionCheck(link, source).run(partitionCounts.keySet());
             }
             return new Result(clusterId, partitionCounts, check.notices);
+        }
+    }
+
+    private static boolean canBePrimary(SourceConfig config) {
+        try (var client = config.newClient()) {
+            var levels =
+                    client.versionsOf(client.anyBroker())
+                            .supportedFeatures()
+                            .find(FeatureLevel.FEATURE_NAME);
+            return levels != null && FeatureLevel.STANDBY_PAIRS.isIn(levels.maxVersion());
+        } catch (IOException _) {
+            return false; // Only a hint depends on it.
         }
     }
 

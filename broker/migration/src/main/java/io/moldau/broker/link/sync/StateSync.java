@@ -5,6 +5,7 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.cut.CutCopier;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
+import io.moldau.broker.link.state.PairStateCopy;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
@@ -15,7 +16,18 @@ import org.jspecify.annotations.NullMarked;
 /// Copies everything but the records once. The periodic synchronization and a switchover both use
 /// it, so neither can omit a kind of state.
 @NullMarked
-record StateSync(LinkContext link, TopicSync topicSync) {
+final class StateSync {
+    private final LinkContext link;
+    private final TopicSync topicSync;
+    private final PairStateCopy pairState;
+    private List<String> problems = List.of();
+
+    StateSync(LinkContext link, TopicSync topicSync) {
+        this.link = link;
+        this.topicSync = topicSync;
+        this.pairState = new PairStateCopy(link);
+    }
+
     /// @param skippedTopics the topics that are not up to date, with the reasons
     /// @param groups the source's positions that were copied
     record Result(SortedMap<String, String> skippedTopics, SourceGroups groups) {}
@@ -24,12 +36,7 @@ record StateSync(LinkContext link, TopicSync topicSync) {
     /// @param notices receives what was left out, also if a later step fails
     Result run(SourceCluster source, Link current, boolean isFinal, List<String> notices)
             throws LinkException {
-        if (current.hasPair()) {
-            TopicAdoption.run(link, current, source.peer());
-        }
-        var topics = topicSync.run(source, current);
-        notices.addAll(topics.notices());
-        notices.addAll(AccessSync.run(link, source));
+        var skipped = copyTopicsAndAccess(source, current, notices);
         var copies = topicsIn(State.COPYING);
         if (current.hasPair()) {
             // Between switchovers, the controller copies the cuts on a schedule of their own.
@@ -38,14 +45,36 @@ record StateSync(LinkContext link, TopicSync topicSync) {
                 throw LinkException.retriable("the copy of the offsets needs " + waitingFor);
             }
             return new Result(
-                    topics.skipped(),
+                    skipped,
                     SourceGroups.read(link, source, isFinal ? copies : List.of(), isFinal));
         }
         var groups = SourceGroups.read(link, source, copies, isFinal);
         notices.addAll(new OffsetSync(link, source, copies, isFinal).copyFromSource(groups));
         notices.addAll(
                 new OffsetSync(link, source, topicsIn(State.REVERSING), false).copyToSource());
-        return new Result(topics.skipped(), groups);
+        return new Result(skipped, groups);
+    }
+
+    /// Returns the topics that are not up to date, with the reasons.
+    private SortedMap<String, String> copyTopicsAndAccess(
+            SourceCluster source, Link current, List<String> notices) throws LinkException {
+        if (current.hasPair()) {
+            var result = pairState.run(source.peer());
+            notices.addAll(result.notices());
+            problems = result.problems();
+            return result.skippedTopics();
+        }
+        var topics = topicSync.run(source, current);
+        notices.addAll(topics.notices());
+        var access = AccessSync.run(link, source);
+        notices.addAll(access.notices());
+        problems = access.problems();
+        return topics.skipped();
+    }
+
+    /// Returns the topics, settings and access that did not follow the source in the latest run.
+    List<String> problems() {
+        return problems;
     }
 
     private List<LinkedTopic> topicsIn(State state) {

@@ -62,9 +62,9 @@ final class SwitchoverRun {
     private Phase phase = new Checking();
     private long healthyAtMs;
 
-    SwitchoverRun(LinkContext link, TopicSync topicSync, Connector connector, int id) {
+    SwitchoverRun(LinkContext link, StateSync stateSync, Connector connector, int id) {
         this.link = link;
-        this.stateSync = new StateSync(link, topicSync);
+        this.stateSync = stateSync;
         this.connector = connector;
         this.conditions = new CutoverConditions(link, id, "the checks before the writes stop");
         this.healthyAtMs = link.nowMs();

@@ -3,8 +3,8 @@ package io.moldau.broker.link.sync;
 import static io.moldau.broker.text.NameLists.summary;
 
 import io.moldau.broker.config.ReplicationDefaults;
-import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.common.CopiedTopics;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceCluster;
@@ -12,15 +12,9 @@ import io.moldau.broker.link.source.SourceReplicas;
 import io.moldau.broker.link.source.TopicConfigs;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
-import io.moldau.metadata.MetadataCommand.CreatePartitions;
-import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.TopicImage;
-import io.moldau.metadata.decision.ReplicaLoadCounter;
-import io.moldau.metadata.decision.TopicPlacement;
 import io.moldau.metadata.link.Links;
-import io.moldau.proto.link.CreateLinkedTopic;
 import io.moldau.proto.link.Link;
-import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,12 +24,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +41,12 @@ final class TopicSync {
     record Result(SortedMap<String, String> skipped, List<String> notices) {}
 
     private final LinkContext link;
-    private final ReplicaLoadCounter load = new ReplicaLoadCounter();
+    private final CopiedTopics topics;
     private final Map<String, Long> missingSinceMs = new HashMap<>();
 
     TopicSync(LinkContext link) {
         this.link = link;
+        this.topics = new CopiedTopics(link);
     }
 
     Result run(SourceCluster source, Link current) throws LinkException {
@@ -166,8 +159,7 @@ final class TopicSync {
         if (local != null) {
             return local.partitions().getFirst().targetReplicas().size();
         }
-        int least = link.settings().get().getInt(LogSettings.DEFAULT_REPLICATION_FACTOR);
-        return Math.min(Math.max(replicas.factorOf(description), least), image.brokers().size());
+        return topics.factorFor(replicas.factorOf(description));
     }
 
     private void sync(
@@ -178,7 +170,12 @@ final class TopicSync {
             throws LinkException {
         var local = link.image().topic(description.name());
         if (local == null) {
-            create(description, factor, overrides);
+            topics.create(
+                    description.name(),
+                    description.topicId().toString(),
+                    description.partitions().size(),
+                    factor,
+                    overrides);
         } else if (!isOwn(linked)) {
             throw new LinkException("a topic with this name already exists in this cluster");
         } else if (Links.isCopy(linked)) {
@@ -186,44 +183,10 @@ final class TopicSync {
         }
     }
 
-    /// The topic gets an ID of its own. With the source's, a topic that is deleted here and copied
-    /// again could not be distinguished from its predecessor.
-    private void create(TopicDescription description, int factor, Map<String, String> overrides)
-            throws LinkException {
-        var image = link.image();
-        var unplaced =
-                CreateTopic.withAutomaticPlacement(
-                        description.name(),
-                        Uuid.randomUuid(),
-                        description.partitions().size(),
-                        factor,
-                        overrides,
-                        ThreadLocalRandom.current().nextLong());
-        var topic = (CreateTopic) TopicPlacement.withAssignment(unplaced, image, load);
-        var command =
-                CreateLinkedTopic.newBuilder()
-                        .setName(topic.name())
-                        .setTopicId(topic.topicId().toString())
-                        .setSourceTopicId(description.topicId().toString())
-                        .setPartitionCount(topic.partitionCount())
-                        .setReplicationFactor(topic.replicationFactor())
-                        .putAllConfigs(overrides)
-                        .setSeed(topic.seed());
-        topic.assignment()
-                .forEach(replicas -> command.addAssignmentBuilder().addAllNodeIds(replicas));
-        link.apply(LinkChange.newBuilder().setCreateTopic(command));
-    }
-
     private void update(
             TopicImage local, TopicDescription description, Map<String, String> overrides)
             throws LinkException {
-        int count = description.partitions().size();
-        if (count > local.partitions().size()) {
-            var grow =
-                    new CreatePartitions(
-                            local.name(), count, List.of(), ThreadLocalRandom.current().nextLong());
-            LinkContext.await(link.submit(TopicPlacement.withAssignment(grow, link.image(), load)));
-        }
+        topics.grow(local, description.partitions().size());
         var resource = TopicConfigs.resourceOf(local.name());
         var current = new TreeMap<>(link.image().configs(resource));
         current.keySet().removeIf(TopicConfigs::isForTieredStorage);
@@ -257,12 +220,7 @@ final class TopicSync {
 
     private static List<String> notices(
             Map<String, String> skipped, Set<String> unsupported, Set<String> reporting) {
-        var byReason = new TreeMap<String, List<String>>();
-        skipped.forEach((name, reason) ->
-                byReason.computeIfAbsent(reason, _ -> new ArrayList<>()).add(name));
-        var notices = new ArrayList<String>();
-        byReason.forEach((reason, names) ->
-                notices.add("Not copied: %s (%s).".formatted(summary(names), reason)));
+        var notices = new ArrayList<>(CopiedTopics.describeSkipped(skipped));
         if (!unsupported.isEmpty()) {
             notices.add(unsupportedSettings(unsupported));
         }

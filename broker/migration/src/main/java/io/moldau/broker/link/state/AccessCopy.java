@@ -1,0 +1,139 @@
+package io.moldau.broker.link.state;
+
+import io.moldau.broker.link.common.CommandBatches;
+import io.moldau.broker.link.common.LinkContext;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.MetadataCommand;
+import io.moldau.metadata.MetadataCommand.AlterUser;
+import io.moldau.metadata.MetadataCommand.CreateAcl;
+import io.moldau.metadata.MetadataCommand.DeleteAcl;
+import io.moldau.metadata.MetadataCommand.EnsureUser;
+import io.moldau.metadata.UserImage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.apache.kafka.common.acl.AclBinding;
+import org.jspecify.annotations.NullMarked;
+
+/// One pass that makes the standby's users and ACLs those of the primary. It takes access away
+/// before it grants any: removed users and old passwords go first, and new users come last.
+///
+/// It leaves out only a change that would lock the primary out of this cluster; see [LinkLogin].
+@NullMarked
+final class AccessCopy {
+    private final LinkContext link;
+    private final PeerState primary;
+    private final ClusterImage image;
+    private final LinkLogin login;
+    private final boolean losesPermission;
+
+    /// Why the users are not all copied.
+    final Set<String> userProblems = new TreeSet<>();
+
+    /// Why the ACLs are not all copied.
+    final Set<String> aclProblems = new TreeSet<>();
+
+    AccessCopy(LinkContext link, PeerState primary) {
+        this.link = link;
+        this.primary = primary;
+        this.image = link.image();
+        this.login = new LinkLogin(primary.login(), link.settings().get());
+        this.losesPermission =
+                !login.isAuthorized(primary.state().users(), primary.state().acls())
+                        && login.isAuthorized(image.users(), image.acls().sorted());
+    }
+
+    /// Returns true if this cluster then has the primary's ACLs for topics.
+    boolean run() {
+        var revocations = new ArrayList<MetadataCommand>();
+        var creations = new ArrayList<MetadataCommand>();
+        compareUsers(revocations, creations);
+        var users = new CommandBatches(link);
+        var acls = new CommandBatches(link);
+        boolean isRevoked = users.submitAll(revocations);
+        boolean hasAcls = acls.submitAclChanges(aclChanges(isRevoked));
+        if (hasAcls && isRevoked) {
+            users.submitAll(creations);
+        } else if (!creations.isEmpty()) {
+            userProblems.add("New users are not copied until the ACLs are");
+        }
+        users.firstRejection()
+                .ifPresent(reason -> userProblems.add("Some users are not copied: " + reason));
+        acls.firstRejection()
+                .ifPresent(reason -> aclProblems.add("Some ACLs are not copied: " + reason));
+        if (!isRevoked) {
+            aclProblems.add("ACLs that grant access are not copied until the users are");
+        }
+        return hasAcls && isRevoked;
+    }
+
+    private void compareUsers(List<MetadataCommand> revocations, List<MetadataCommand> creations) {
+        var wanted = primary.state().users();
+        if (!primary.hasKeys()) {
+            userProblems.add("New users and passwords are not copied: " + primary.keysProblem());
+        }
+        for (var user : image.users().values()) {
+            var original = wanted.get(user.name());
+            if (user.equals(original) || isNeededByLink(user)) {
+                continue;
+            }
+            var deletions = new HashSet<>(user.credentials().keySet());
+            // As on the primary, only its deletion ends the rights of an administrator.
+            if (original != null && (original.admin() || !user.admin())) {
+                deletions.removeAll(original.credentials().keySet());
+                if (primary.hasKeys()) {
+                    revocations.add(new AlterUser(user.name(), original.credentials(), deletions));
+                    continue;
+                }
+            }
+            if (!deletions.isEmpty()) {
+                revocations.add(new AlterUser(user.name(), Map.of(), deletions));
+            }
+        }
+        for (var original : primary.hasKeys() ? wanted.values() : List.<UserImage>of()) {
+            var user = image.user(original.name());
+            if (user == null || (user.admin() != original.admin() && !isNeededByLink(user))) {
+                creations.add(new EnsureUser(original));
+            }
+        }
+    }
+
+    private boolean isNeededByLink(UserImage user) {
+        if (!user.name().equals(login.user())) {
+            return false;
+        }
+        if (login.hasStalePassword()) {
+            userProblems.add(
+                    "The user %s keeps its former password here, because the primary's link still logs in with it. Repeat 'moldau link create %s --standby' with a current login"
+                            .formatted(user.name(), link.name()));
+        }
+        return login.hasStalePassword() || (losesPermission && user.admin());
+    }
+
+    /// @param mayGrant false to return only the changes that take access away
+    private List<MetadataCommand> aclChanges(boolean mayGrant) {
+        var wanted = primary.state().acls();
+        var changes = new ArrayList<MetadataCommand>();
+        Predicate<AclBinding> follows = acl -> !losesPermission || !login.dependsOn(acl);
+        wanted.stream()
+                .filter(acl -> !image.acls().contains(acl))
+                .filter(follows)
+                .forEach(acl -> changes.add(new CreateAcl(acl)));
+        image.acls()
+                .forEach(acl -> {
+                    if (!wanted.contains(acl) && follows.test(acl)) {
+                        changes.add(new DeleteAcl(acl));
+                    }
+                });
+        if (losesPermission) {
+            aclProblems.add(
+                    "%s keeps its former rights on this cluster, because the primary's link needs ClusterAction and Alter. Allow them in the primary, or repeat 'moldau link create %s --standby' with another user"
+                            .formatted(login.login().getPrincipal(), link.name()));
+        }
+        return mayGrant ? changes : changes.stream().filter(CommandBatches::restricts).toList();
+    }
+}
