@@ -174,11 +174,6 @@ public final class TransactionDecisions {
         if (!existing.producer().equals(requested)) {
             return producerMismatch(existing, requested);
         }
-        var pair = image.links().pairLink();
-        if (existing.open() == null && pair != null && pair.getPair().hasHandover()) {
-            return new Rejected(
-                    Errors.CONCURRENT_TRANSACTIONS, "No transaction begins during a switchover.");
-        }
         return existing.open() == null && mustAwaitMarkers(existing, image)
                 ? new Rejected(
                         Errors.CONCURRENT_TRANSACTIONS,

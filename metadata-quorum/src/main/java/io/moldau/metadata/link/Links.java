@@ -65,6 +65,13 @@ public record Links(
         return link == null || Pairs.acceptsWrites(link.getPair());
     }
 
+    /// Returns the ID below which two producers of this cluster's pair may have the same one, or 0.
+    public long sharedProducerIdEnd() {
+        return pairLink == null
+                ? 0
+                : Math.max(earlyProducerIdEnd, pairLink.getPair().getSharedProducerIdEnd());
+    }
+
     public @Nullable LinkedTopic topic(String name) {
         return topics.isEmpty() ? null : topics.get(name);
     }

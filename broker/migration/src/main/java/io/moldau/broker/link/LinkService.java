@@ -52,7 +52,8 @@ public final class LinkService {
     private LinkResponse run(LinkContext context, LinkRequest request, PeerConnection connection) {
         try {
             if (request.hasPeer()) {
-                new PeerOperations(context, connection, states()).beforeBarrier(request.getPeer());
+                new PeerOperations(context, connection, states(), replicaManager)
+                        .beforeBarrier(request.getPeer());
             }
             if (!request.getPeer().getCut().getProbe()) {
                 context.awaitCurrentImage();
@@ -85,7 +86,8 @@ public final class LinkService {
             case SWITCHOVER ->
                     new SwitchoverOperations(context).switchOver(request.getSwitchover());
             case PEER ->
-                    new PeerOperations(context, connection, states()).handle(request.getPeer());
+                    new PeerOperations(context, connection, states(), replicaManager)
+                            .handle(request.getPeer());
             case KIND_NOT_SET ->
                     throw new LinkException("This node does not support the request; upgrade it.");
         };

@@ -5,6 +5,7 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
 import io.moldau.broker.link.state.StandbyCheck;
+import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.JoinRequest;
@@ -15,7 +16,6 @@ import io.moldau.proto.link.LinkSettings;
 import io.moldau.proto.link.Pair;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
-import io.moldau.proto.link.PairState;
 import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.PeerResponse;
 import io.moldau.proto.link.StateRecord;
@@ -57,32 +57,41 @@ record PairSetup(LinkContext link) {
                         .setThrottleBytes(create.getSettings().getThrottleBytes())
                         .setStateSerial(Pairs.serialOf(known))
                         .setAllowsWeakerProtection(create.getSettings().getAllowsWeakerProtection())
+                        .setEarlyProducerIdEnd(earlyProducerIdEnd())
                         .setDryRun(isDryRun);
         var request =
                 PeerRequest.newBuilder()
                         .setClusterId(link.image().clusterId())
                         .setState(known.getOwn())
                         .setJoin(join);
-        PairState primary;
+        PeerResponse joined;
         List<String> notices;
         try (var peer = new PeerClient(new SourceConfig(link.name(), create.getSettings()))) {
             notices =
                     new StandbyCheck(link, peer, join.build())
                             .run(readable, standby, join.getAllowsWeakerProtection());
-            primary =
+            joined =
                     peer.send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request))
-                            .getPeer()
-                            .getState();
+                            .getPeer();
         }
+        var primary = joined.getState();
         if (!isDryRun) {
             create.setPair(
                     Pair.newBuilder()
                             .setOwn(primary.toBuilder().setRole(PairRole.STANDBY))
                             .setPeer(primary)
+                            .setSharedProducerIdEnd(joined.getSharedProducerIdEnd())
                             .setSinceMs(link.clock().wallMs()));
             link.apply(LinkChange.newBuilder().setCreate(create));
         }
         return notices;
+    }
+
+    /// A cluster that has no range of producer IDs yet takes one when it becomes a standby.
+    private long earlyProducerIdEnd() {
+        var image = link.image();
+        long next = image.parts().nextProducerId();
+        return next < Links.PRODUCER_ID_FLOOR ? next : image.links().earlyProducerIdEnd();
     }
 
     /// Prepares the deletion of the link in this cluster, and returns what remains to be done.
@@ -120,7 +129,16 @@ record PairSetup(LinkContext link) {
         if (own.getPairId().isEmpty()) {
             own.setPairId(Uuid.randomUuid().toString());
         }
-        var pair = Pair.newBuilder().setOwn(own).setSinceMs(link.clock().wallMs());
+        var links = link.image().links();
+        long sharedIdEnd =
+                Math.max(
+                        join.getEarlyProducerIdEnd(),
+                        Math.max(links.earlyProducerIdEnd(), links.sharedProducerIdEnd()));
+        var pair =
+                Pair.newBuilder()
+                        .setOwn(own)
+                        .setSinceMs(link.clock().wallMs())
+                        .setSharedProducerIdEnd(sharedIdEnd);
         if (!request.getState().getPairId().isEmpty()) {
             pair.setPeer(request.getState());
         }
@@ -151,7 +169,7 @@ record PairSetup(LinkContext link) {
                             .setRecordState(
                                     StateRecord.newBuilder().setSerial(join.getStateSerial())));
         }
-        return PeerResponse.newBuilder();
+        return PeerResponse.newBuilder().setSharedProducerIdEnd(sharedIdEnd);
     }
 
     /// A new standby replaces only one that does not respond.

@@ -6,6 +6,7 @@ import io.moldau.broker.link.cut.CutServer;
 import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.link.state.StateService;
 import io.moldau.broker.link.switchover.HandoverOperations;
+import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.PairRole;
@@ -15,7 +16,11 @@ import org.jspecify.annotations.NullMarked;
 
 /// The requests of the other cluster of a pair. They block.
 @NullMarked
-record PeerOperations(LinkContext link, PeerConnection connection, StateService states) {
+record PeerOperations(
+        LinkContext link,
+        PeerConnection connection,
+        StateService states,
+        ReplicaManager replicaManager) {
     /// Stops this node's writes if the sender was promoted, even while the quorum is unavailable.
     void beforeBarrier(PeerRequest request) {
         var current = link.link();
@@ -49,7 +54,10 @@ record PeerOperations(LinkContext link, PeerConnection connection, StateService 
                     PeerResponse.newBuilder()
                             .setHandover(
                                     new HandoverOperations(link)
-                                            .handle(request.getState(), request.getHandover()));
+                                            .handle(
+                                                    request.getState(),
+                                                    request.getHandover(),
+                                                    replicaManager.image()));
             case CUT -> PeerResponse.newBuilder().setCut(CutServer.serve(link, request.getCut()));
             case READ_STATE ->
                     PeerResponse.newBuilder()

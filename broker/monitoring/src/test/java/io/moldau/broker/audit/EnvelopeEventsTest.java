@@ -34,6 +34,8 @@ class EnvelopeEventsTest {
                     "alter.connection.skip_offsets",
                     // Only nodes of version 0.5.0 read it. Others read leave_source_open.
                     "promote.fence_source",
+                    // Reported by the other cluster, not chosen by an operator.
+                    "peer.join.early_producer_id_end",
                     // A report, which changes nothing but the console's page.
                     "save_comparison");
 

@@ -88,6 +88,8 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
                                 .setPair(
                                         Pair.newBuilder()
                                                 .setOwn(link.getPair().getOwn())
+                                                .setSharedProducerIdEnd(
+                                                        command.getPair().getSharedProducerIdEnd())
                                                 .setSinceMs(link.getPair().getSinceMs()))
                                 .build()),
                 image);

@@ -72,9 +72,13 @@ public final class LeaderAppender {
             }
             return rejection;
         }
-        return TransactionAppender.isTransactional(records)
-                ? transactions.append(records, options)
-                : writeOutsideTransaction(records, options);
+        var result =
+                TransactionAppender.isTransactional(records)
+                        ? transactions.append(records, options)
+                        : writeOutsideTransaction(records, options);
+        return result instanceof AppendResult.Appended
+                ? result
+                : linkCheck.checkUnwritten(records, result);
     }
 
     /// Returns null if the partition can take the batch now.

@@ -62,7 +62,24 @@ public record LinkWriteCheck(
                     "%s was returned to the source of the link %s: write to that cluster"
                             .formatted(topicName, topic.getLink()));
         }
-        return checkProducerId(records, links.earlyProducerIdEnd(), topic.getPromotedEpoch());
+        return link != null && link.hasPair()
+                ? null
+                : checkProducerId(records, links.earlyProducerIdEnd(), topic.getPromotedEpoch());
+    }
+
+    /// Returns the result for a batch that the log has not appended; see [SharedProducerIds].
+    AppendResult checkUnwritten(ByteBuffer records, AppendResult result) {
+        return hasIdBelow(records, image.get().links().sharedProducerIdEnd())
+                ? SharedProducerIds.check(records, result, replica.logHandle().log())
+                : result;
+    }
+
+    private static boolean hasIdBelow(ByteBuffer records, long idEnd) {
+        if (idEnd == 0 || records.remaining() < BatchLayout.HEADER_BYTES) {
+            return false;
+        }
+        long producerId = BatchLayout.producerId(records, records.position());
+        return producerId >= 0 && producerId < idEnd;
     }
 
     /// Returns the rejection of a client's change that is not a batch, or null.
@@ -108,13 +125,10 @@ public record LinkWriteCheck(
     /// makes the producer bump its epoch (KIP-360).
     private @Nullable AppendResult checkProducerId(
             ByteBuffer records, long earlyIdEnd, int promotedEpoch) {
-        if (earlyIdEnd == 0 || records.remaining() < BatchLayout.HEADER_BYTES) {
+        if (!hasIdBelow(records, earlyIdEnd)) {
             return null;
         }
         long producerId = BatchLayout.producerId(records, records.position());
-        if (producerId < 0 || producerId >= earlyIdEnd) {
-            return null;
-        }
         PartitionLog log = replica.logHandle().log();
         short epoch = BatchLayout.producerEpoch(records, records.position());
         long lastOffset = log.transactions().lastOffsetOf(producerId, epoch);

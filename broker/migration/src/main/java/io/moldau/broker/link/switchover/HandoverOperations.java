@@ -2,6 +2,7 @@ package io.moldau.broker.link.switchover;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.metadata.link.command.TransactionalIds;
 import io.moldau.proto.link.Handover;
@@ -25,7 +26,10 @@ public record HandoverOperations(LinkContext link) {
 
     /// A request of another epoch has no effect, and the standby learns that epoch from the
     /// response.
-    public HandoverResponse handle(PairState standby, HandoverRequest request)
+    ///
+    /// @param enforced the image against which this node's partitions check each append
+    public HandoverResponse handle(
+            PairState standby, HandoverRequest request, ClusterImage enforced)
             throws LinkException {
         var current = link.requireLink();
         var response = HandoverResponse.newBuilder();
@@ -36,11 +40,11 @@ public record HandoverOperations(LinkContext link) {
         switch (request.getKindCase()) {
             case CHECK -> new ReversalCheck(link).run(current);
             case STOP_WRITES_MS -> stopWrites(current, id, request.getStopWritesMs(), response);
-            case CONFIRM_FREEZE -> requireFrozen(id);
+            case CONFIRM_FREEZE -> requireFrozen(id, enforced);
             case READ_TRANSACTIONAL_IDS -> {
-                var transactions = link.image().transactions();
-                requireFrozen(id);
-                transactions
+                var image = link.image();
+                requireFrozen(id, image);
+                image.transactions()
                         .all()
                         .forEach(each ->
                                 response.addTransactionalIds(TransactionalIds.encode(each)));
@@ -78,7 +82,7 @@ public record HandoverOperations(LinkContext link) {
         if (!link.image().transactions().haveEnded()) {
             response.setWaitingFor("the primary's transaction markers to be written");
         }
-        var frozen = requireFrozen(id);
+        var frozen = requireFrozen(id, link.image());
         response.setFrozenMs(Math.max(0, link.clock().wallMs() - frozen.getSinceMs()))
                 .setAborted(frozen.getAborted());
     }
@@ -87,10 +91,12 @@ public record HandoverOperations(LinkContext link) {
         return link.requireLink().getPair().getHandover();
     }
 
-    private Handover requireFrozen(int id) throws LinkException {
-        var handover = handover();
+    private static Handover requireFrozen(int id, ClusterImage image) throws LinkException {
+        var current = image.links().pairLink();
+        var handover =
+                current == null ? Handover.getDefaultInstance() : current.getPair().getHandover();
         if (handover.getId() != id || !handover.getFrozen()) {
-            throw new LinkException("The switchover has ended.");
+            throw new LinkException("the node has not stopped its writes for this switchover");
         }
         return handover;
     }
