@@ -119,6 +119,15 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                         name,
                         event ->
                                 source(event, settings)
+                                        .with(
+                                                "standby",
+                                                request.getCreate().hasStandby()
+                                                        ? addressIn(
+                                                                event,
+                                                                request.getCreate()
+                                                                        .getStandby()
+                                                                        .getBootstrapServers())
+                                                        : null)
                                         .with("topics", settings.getTopics())
                                         .with("throttleBytes", settings.getThrottleBytes())
                                         .with("skipAcls", settings.getSkipAcls())
@@ -211,7 +220,18 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                     event.with("clusterId", request.getClusterId())
                                             .with(
                                                     "standby",
-                                                    request.getJoin().getBootstrapServers())
+                                                    addressIn(
+                                                            event,
+                                                            request.getJoin()
+                                                                    .getBootstrapServers()))
+                                            .with(
+                                                    "throttleBytes",
+                                                    request.getJoin().getThrottleBytes())
+                                            .with(
+                                                    "allowWeakerProtection",
+                                                    request.getJoin().getAllowsWeakerProtection()
+                                                            ? true
+                                                            : null)
                                             .validateOnly(request.getJoin().getDryRun()));
             case HANDOVER ->
                     request.getHandover().hasHandOver()
@@ -377,10 +397,11 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
 
     /// An address that was not accepted may be a URL with a password.
     private static AuditEvent source(AuditEvent event, LinkSettings settings) {
-        var servers = settings.getBootstrapServers();
-        return event.with(
-                "source",
-                event.result() == AuditResult.SUCCESS && !servers.isEmpty() ? servers : null);
+        return event.with("source", addressIn(event, settings.getBootstrapServers()));
+    }
+
+    private static @Nullable String addressIn(AuditEvent event, String servers) {
+        return event.result() == AuditResult.SUCCESS && !servers.isEmpty() ? servers : null;
     }
 
     private static Pending<EnvelopeResponseData> balancer(

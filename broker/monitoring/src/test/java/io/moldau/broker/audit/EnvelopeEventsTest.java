@@ -26,7 +26,21 @@ class EnvelopeEventsTest {
                     // Secrets.
                     "create.settings.client_config",
                     "alter.connection.client_config",
+                    "create.standby.client_config",
+                    "peer.join.client_config",
+                    // The node sets this from the request's own field.
+                    "create.settings.allows_weaker_protection",
+                    // Only the address and the client settings are used.
+                    "create.standby.topics",
+                    "create.standby.throttle_bytes",
+                    "create.standby.skip_acls",
+                    "create.standby.skip_quotas",
+                    "create.standby.skip_offsets",
+                    "create.standby.allows_weaker_protection",
+                    // Not a choice of the operator.
+                    "peer.join.state_serial",
                     // A link's other settings cannot be altered.
+                    "alter.connection.allows_weaker_protection",
                     "alter.connection.topics",
                     "alter.connection.throttle_bytes",
                     "alter.connection.skip_acls",
