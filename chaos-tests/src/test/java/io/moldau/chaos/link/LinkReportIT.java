@@ -190,6 +190,6 @@ class LinkReportIT {
                         "without a comparison",
                         "not copied: standby (%s)".formatted(written - kept.size()))
                 .doesNotContain("equal");
-        assertThat(output.lines().filter(line -> line.matches("\\S+ +unchecked .*"))).hasSize(9);
+        assertThat(output.lines().filter(line -> line.matches("\\S+ +unchecked .*"))).hasSize(10);
     }
 }

@@ -21,7 +21,7 @@ public record ContextImage(long nextId, DeletedIds deleted, int schemas, boolean
                 isDeleted && proto.getIsDeleted());
     }
 
-    SchemaContext toProto(String prefix) {
+    public SchemaContext toProto(String prefix) {
         return SchemaContext.newBuilder()
                 .setPrefix(prefix)
                 .setNextId(nextId)

@@ -228,6 +228,23 @@ public record SchemasImage(
         return changed;
     }
 
+    /// Takes the state of a context from a pair's primary. The next ID does not decrease, and a
+    /// context with schemas is not deleted.
+    public SchemasImage withCopied(SchemaContext copy) {
+        var newDeleted = DeletedIds.NONE.plus(copy.getDeleted());
+        if (copy.getPrefix().isEmpty()) {
+            return with(newDeleted).withCounters(copy.getNextId(), 0);
+        }
+        var own = context(copy.getPrefix());
+        return with(
+                copy.getPrefix(),
+                new ContextImage(
+                        Math.max(own.nextId(), copy.getNextId()),
+                        newDeleted,
+                        own.schemas(),
+                        copy.getIsDeleted() && own.schemas() == 0));
+    }
+
     public SchemasImage with(IdRanges newRanges) {
         return with(newRanges, deleted, contexts, entries);
     }

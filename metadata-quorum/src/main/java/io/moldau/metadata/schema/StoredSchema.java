@@ -94,6 +94,11 @@ public record StoredSchema(
         return hasDigestOf(other, normalizes) && contract.equals(other.contract);
     }
 
+    /// Ignores the references, which may have other numbers in another cluster.
+    public boolean hasTextOf(StoredSchema other) {
+        return type == other.type && text.equals(other.text) && contract.equals(other.contract);
+    }
+
     /// Compares the types, the texts and the references.
     public boolean hasDigestOf(StoredSchema other, boolean normalizes) {
         return normalizes

@@ -14,7 +14,7 @@ final class AcceptOption {
             split = ",",
             paramLabel = "FINDING",
             description =
-                    "succeed despite these findings, named as SUBJECT:KIND:ITEM in the report; SUBJECT:KIND accepts all of a kind, and SUBJECT all that differs or cannot be checked in: topics, end-offsets, records, transactions, offsets, settings, acls, quotas, users")
+                    "succeed despite these findings, named as SUBJECT:KIND:ITEM in the report; SUBJECT:KIND accepts all of a kind, and SUBJECT all that differs or cannot be checked in: topics, end-offsets, records, transactions, offsets, settings, acls, quotas, users, schemas")
     private List<String> names = new ArrayList<>();
 
     Acceptance parse() {

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description =
-                "Compare the topics, records, group offsets, settings, ACLs, quotas and users of both clusters. The exit status is 1 if they differ, and 11 if something could not be checked.")
+                "Compare the topics, records, group offsets, settings, ACLs, quotas, users and schemas of both clusters. The exit status is 1 if they differ, and 11 if something could not be checked.")
 final class VerifyLinkCommand extends AdminCommand {
     private static final int WAIT_SECONDS_MAX = 60;
 

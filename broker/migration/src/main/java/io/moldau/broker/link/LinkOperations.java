@@ -6,6 +6,7 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
+import io.moldau.broker.link.schema.SchemaIds;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.SourceSchemaIds;
 import io.moldau.broker.link.sync.AccessSync;
@@ -45,6 +46,9 @@ record LinkOperations(LinkContext link) {
             link.requireLink();
         }
         var response = LinkResponse.newBuilder();
+        if (request.hasSchemaIds()) {
+            return response.setSchemaIds(SchemaIds.list(link.image(), request.getSchemaIds()));
+        }
         if (request.getAwaitsCopies()) {
             response.setWaitingFor(CatchUp.await(link));
         }
@@ -126,8 +130,9 @@ record LinkOperations(LinkContext link) {
         } else {
             link.apply(create);
         }
-        if (link.image().schemas().schemas().keySet().stream()
-                .anyMatch(key -> key.id() < IdRanges.FIRST_ID)) {
+        if (!request.hasStandby()
+                && link.image().schemas().schemas().keySet().stream()
+                        .anyMatch(key -> key.id() < IdRanges.FIRST_ID)) {
             response.addNotices(
                     "This cluster's schema registry has ids that the source's may have for other schemas. Before consumers of the copies use it, compare both with 'moldau schemas import --dry-run'.");
         }

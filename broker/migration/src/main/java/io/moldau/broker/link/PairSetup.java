@@ -4,6 +4,7 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.broker.link.schema.SchemaComparison;
 import io.moldau.broker.link.state.StandbyCheck;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.Pairs;
@@ -50,6 +51,10 @@ record PairSetup(LinkContext link) {
         var existing = link.link();
         var known = existing == null ? Pair.getDefaultInstance() : existing.getPair();
         link.validate(LinkChange.newBuilder().setCreate(create.setPair(known)));
+        if (!known.hasOwn()) {
+            SchemaComparison.requireNoneOfItsOwn(
+                    link, new SourceConfig(link.name(), create.getSettings()));
+        }
         var join =
                 JoinRequest.newBuilder()
                         .setBootstrapServers(standby.getBootstrapServers())

@@ -3,6 +3,7 @@ package io.moldau.broker.link;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.cut.CutServer;
+import io.moldau.broker.link.schema.SchemaOperations;
 import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.link.state.StateService;
 import io.moldau.broker.link.switchover.HandoverOperations;
@@ -66,6 +67,9 @@ record PeerOperations(
                     PeerResponse.newBuilder()
                             .setCopiedState(
                                     states.inspect(link, request.getInspectState(), connection));
+            case SCHEMAS ->
+                    PeerResponse.newBuilder()
+                            .setSchemas(new SchemaOperations(link).handle(request.getSchemas()));
             case KIND_NOT_SET -> PeerResponse.newBuilder();
         };
     }

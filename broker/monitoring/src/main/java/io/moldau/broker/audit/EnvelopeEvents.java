@@ -17,6 +17,7 @@ import io.moldau.proto.balancer.BalancerResponse;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
+import io.moldau.proto.link.LostSchemas;
 import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.ReadStateResponse;
 import io.moldau.proto.tiering.StoreCall;
@@ -209,9 +210,17 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
         };
     }
 
+    private static @Nullable Pending<EnvelopeResponseData> describe(String name, LostSchemas lost) {
+        var ids = lost.getEntriesList().stream().map(each -> each.getSchema().getId()).toList();
+        return ids.isEmpty()
+                ? null
+                : link("KeepLostSchemas", name, event -> event.with("ids", ids));
+    }
+
     private static @Nullable Pending<EnvelopeResponseData> describe(
             String name, PeerRequest request) {
         return switch (request.getKindCase()) {
+            case SCHEMAS -> describe(name, request.getSchemas().getKeep());
             case JOIN ->
                     link(
                             "AddStandby",

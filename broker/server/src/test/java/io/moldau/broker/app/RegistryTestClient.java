@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
 /// Sends requests of Confluent's API. In bodies and responses, `'` stands for `"`.
-record RegistryTestClient(ApiTestClient http) {
+public record RegistryTestClient(ApiTestClient http) {
     static final Map<String, String> ENABLED = Map.of("schema.registry.listen", "127.0.0.1:0");
 
-    static RegistryTestClient of(BrokerNode node) {
+    public static RegistryTestClient of(BrokerNode node) {
         return new RegistryTestClient(
                 new ApiTestClient(
                         URI.create(node.schemaRegistryUrl().orElseThrow()).getPort(),
@@ -24,7 +24,7 @@ record RegistryTestClient(ApiTestClient http) {
     }
 
     /// Returns an Avro record with these fields, which have a default if they end in `?`.
-    static String record(String... fields) {
+    public static String record(String... fields) {
         return Stream.of(fields)
                 .map(field ->
                         "{'name':'%s','type':'int'%s}"
@@ -37,7 +37,7 @@ record RegistryTestClient(ApiTestClient http) {
     }
 
     /// @param more further members, each after a comma
-    static String body(String schema, String more) {
+    public static String body(String schema, String more) {
         return "{\"schema\":%s%s}".formatted(Json.of(schema.replace('\'', '"')), more);
     }
 
@@ -56,7 +56,7 @@ record RegistryTestClient(ApiTestClient http) {
     }
 
     /// Returns the body of a success, or the code and the message of an error.
-    String send(String line, String body) {
+    public String send(String line, String body) {
         var parts = line.split(" ", 2);
         var response = http.send(parts[0], parts[1], body.replace('\'', '"'));
         if (response.status() == 200 || response.status() == 204) {
@@ -68,16 +68,16 @@ record RegistryTestClient(ApiTestClient http) {
         return error.get("error_code") + " " + error.get("message");
     }
 
-    String send(String line) {
+    public String send(String line) {
         return send(line, "");
     }
 
-    String register(String subject, String schema) {
+    public String register(String subject, String schema) {
         return send("POST /subjects/%s/versions".formatted(subject), body(schema, ""));
     }
 
     /// Returns the ID.
-    int add(String subject, String schema, String more) {
+    public int add(String subject, String schema, String more) {
         var response = send("POST /subjects/%s/versions".formatted(subject), body(schema, more));
         assertThat(response).matches("\\{'id':[0-9]+}");
         return Integer.parseInt(response.replaceAll("\\D", ""));

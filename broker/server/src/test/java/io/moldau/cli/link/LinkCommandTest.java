@@ -85,7 +85,7 @@ class LinkCommandTest {
         assertThat(target.run("link verify old"))
                 .containsPattern("(?m)^offsets +equal +1 +0$")
                 .contains(
-                        "Equal: topics, end-offsets, records, transactions, offsets, settings, acls, quotas, users.");
+                        "Equal: topics, end-offsets, records, transactions, offsets, settings, acls, quotas, users, schemas.");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.RegistryTestClient;
 import io.moldau.broker.app.StartOptions;
 import io.moldau.cli.CommandResult;
 import io.moldau.metadata.ClusterImage;
@@ -117,6 +118,11 @@ public final class LinkNode implements AutoCloseable {
 
     void awaitRole(PairRole role) {
         eventually().until(() -> Pairs.is(image().links().link("dr"), role));
+    }
+
+    /// The node must have `schema.registry.listen`.
+    RegistryTestClient registry() {
+        return RegistryTestClient.of(nodes.node(number));
     }
 
     ClusterImage image() {

@@ -7,6 +7,7 @@ import static io.moldau.metadata.link.command.LinkDecisions.put;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.link.Pairs;
+import io.moldau.metadata.schema.command.CopiedSchemaDecisions;
 import io.moldau.proto.link.Handover;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.PairChange;
@@ -53,6 +54,8 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case RECORD_STATE -> PairStateDecisions.record(link, change, image);
             case BEGIN_REWINDS -> new RewindDecisions(image).begin(link, change);
             case UNANSWERED -> recordUnanswered();
+            case SCHEMAS ->
+                    CopiedSchemaDecisions.decide(change.getSchemas(), own().getRole(), image);
             case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }

@@ -206,7 +206,7 @@ public final class RegistryDecisions {
     }
 
     /// The registry that has assigned a kept ID may assign the following ones too.
-    private static List<Integer> rangesOfNew(List<StoredSchema> kept, SchemasImage registry) {
+    static List<Integer> rangesOfNew(List<StoredSchema> kept, SchemasImage registry) {
         return kept.stream()
                 .filter(schema -> !registry.schemas().containsKey(schema.key()))
                 .flatMap(schema -> IdRanges.containing(schema.id()).stream())

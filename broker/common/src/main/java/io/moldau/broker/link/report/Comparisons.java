@@ -15,6 +15,9 @@ public final class Comparisons {
                     .filter(subject -> subject != Subject.UNRECOGNIZED)
                     .toList();
 
+    public static final String NO_REGISTRY =
+            "the source has no registry of its own, so schemas are not compared; 'moldau schemas import' copies those of a separate one";
+
     private Comparisons() {}
 
     public static Comparison.Builder begin(int topics, long wallMs) {
@@ -34,7 +37,7 @@ public final class Comparisons {
     /// the outcomes of the transactions. Neither subject is equal unless those are all offsets.
     public static void limitToComparedRecords(Comparison.Builder comparison) {
         Predicate<Subject> hasFailed =
-                subject -> Verdict.of(comparison.getChecks(subject.getNumber())).isFailure();
+                subject -> Verdict.of(comparison.getChecks(SUBJECTS.indexOf(subject))).isFailure();
         if (!hasFailed.test(Subject.RECORDS)
                 && (hasFailed.test(Subject.END_OFFSETS) || hasFailed.test(Subject.TRANSACTIONS))) {
             new Findings(comparison, Subject.RECORDS)

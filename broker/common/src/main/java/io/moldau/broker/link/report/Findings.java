@@ -14,7 +14,7 @@ public final class Findings {
     private final Check.Builder check;
 
     public Findings(Comparison.Builder comparison, Subject subject) {
-        this.check = comparison.getChecksBuilder(subject.getNumber());
+        this.check = comparison.getChecksBuilder(Comparisons.SUBJECTS.indexOf(subject));
     }
 
     public void compared() {

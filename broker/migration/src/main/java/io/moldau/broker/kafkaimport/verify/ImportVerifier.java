@@ -64,6 +64,7 @@ public final class ImportVerifier {
         check(Subject.ACLS, state::compareAcls);
         check(Subject.QUOTAS, state::compareQuotas);
         check(Subject.USERS, state::compareUsers);
+        new Findings(report, Subject.SCHEMAS).skip(Comparisons.NO_REGISTRY);
         var ends = new Findings(report, Subject.END_OFFSETS);
         for (var replica : plan.replicas()) {
             var topic = topics.get(replica.topic());

@@ -7,6 +7,7 @@ import io.moldau.broker.link.copy.SourceLogs;
 import io.moldau.broker.link.report.Acceptance;
 import io.moldau.broker.link.report.Comparisons;
 import io.moldau.broker.link.report.Findings;
+import io.moldau.broker.link.schema.SchemaComparison;
 import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
@@ -124,6 +125,16 @@ public final class ClusterComparison {
         } else {
             compareThroughAdminClient();
         }
+        check(
+                Subject.SCHEMAS,
+                false,
+                findings ->
+                        SchemaComparison.run(
+                                scope.link(),
+                                source,
+                                scope.topics().keySet(),
+                                scope.movesToSource(),
+                                findings));
         var sourceLogs = SourceLogs.read(source.config(), scope.partitions());
         new LogComparison(scope, logs, baseline, report).compare(sourceLogs);
         check(

@@ -2,6 +2,7 @@ package io.moldau.broker.link.copy;
 
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.schema.SchemaGate;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.RateLimit;
 import io.moldau.proto.link.Link;
@@ -20,6 +21,9 @@ final class CopyContext {
     private final ReplicaManager replicaManager;
     private final LongAdder copiedBytes;
     private final @Nullable RateLimit throttle;
+
+    /// Null until a session of a pair needs it. Guarded by this.
+    private @Nullable SchemaGate schemaGate;
 
     CopyContext(
             LinkContext link,
@@ -41,6 +45,21 @@ final class CopyContext {
     /// Returns the link as the partitions see it, so a cutover in the result already blocks writes.
     @Nullable Link currentLink() {
         return replicaManager.image().links().link(link.name());
+    }
+
+    synchronized SchemaGate schemaGate() {
+        if (schemaGate == null) {
+            schemaGate = new SchemaGate(link, source);
+        }
+        return schemaGate;
+    }
+
+    /// Ends the sessions' waits for schemas.
+    synchronized void closeSchemaGate() {
+        if (schemaGate != null) {
+            schemaGate.close();
+            schemaGate = null;
+        }
     }
 
     boolean isThrottled() {

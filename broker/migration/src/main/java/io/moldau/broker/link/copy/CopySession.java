@@ -50,6 +50,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
 
     private static final String LOCAL_LOG_UNAVAILABLE = "the local log is unavailable";
 
+    private static final CompletableFuture<String> HAS_SCHEMAS =
+            CompletableFuture.completedFuture("");
+
     static final class Copy extends Assignment {
         /// Null until the partition is validated.
         @Nullable Position local;
@@ -73,6 +76,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         /// although some were due; otherwise -1. The partition is then fetched alone.
         long emptyUntil = -1;
 
+        /// In a pair, the standby has the schemas of the records below this offset.
+        volatile long schemasEnd;
+
         Copy(PartitionTask task) {
             super(task);
         }
@@ -94,6 +100,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     private long nextTopicIdCheckMs;
     private @Nullable SourceFetch sentAhead;
     private int fetchesUntilSendAhead;
+
+    /// The check for which records of the current response wait, if any do.
+    private @Nullable CompletableFuture<String> schemaCheck;
 
     CopySession(CopyContext context, HostPort broker, Runnable onReleased) {
         super(context, broker, onReleased);
@@ -279,8 +288,12 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         sentAhead = null;
         var response = request.send(client, broker);
         var pending = new ArrayList<Pending>();
+        schemaCheck = null;
         try {
-            beginAppends(ready, response, pending);
+            beginAppends(link, ready, response, pending);
+            if (schemaCheck != null && (link.hasCutover() || isBehind(pending))) {
+                context.schemaGate().expedite();
+            }
             if (fetchesUntilSendAhead > 0) {
                 fetchesUntilSendAhead--;
             } else if (!isUrgent && !context.isThrottled() && response.throttleTimeMs() == 0) {
@@ -300,13 +313,16 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     /// response is used only if the next fetch is the same as this one.
     private void sendNextFetchAhead(ClusterClient client, List<Copy> fetched, List<Pending> pending)
             throws IOException {
-        if (pending.size() == fetched.size()
-                && pending.stream().anyMatch(each -> each.copy().expectedEnd < each.sourceEnd())) {
+        if (pending.size() == fetched.size() && isBehind(pending)) {
             var next = new ArrayList<>(fetched);
             Collections.rotate(next, -1);
             sentAhead = newFetch(next, false, copy -> Math.max(copy.expectedEnd, copy.sourceStart));
             sentAhead.sendAhead(client, broker);
         }
+    }
+
+    private static boolean isBehind(List<Pending> pending) {
+        return pending.stream().anyMatch(each -> each.copy().expectedEnd < each.sourceEnd());
     }
 
     private SourceFetch newFetch(List<Copy> ready, boolean isUrgent, ToLongFunction<Copy> offset) {
@@ -325,14 +341,14 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     }
 
     private void beginAppends(
-            List<Copy> fetched, SourceFetch.Response response, List<Pending> pending)
+            Link link, List<Copy> fetched, SourceFetch.Response response, List<Pending> pending)
             throws IOException {
         boolean isEmpty =
                 response.partitions().values().stream()
                         .noneMatch(data -> SourceFetch.recordsOf(data).hasRemaining());
         for (var copy : fetched) {
             var data = response.partitions().get(copy.task.name());
-            var applied = data == null ? null : onData(copy, data, isEmpty);
+            var applied = data == null ? null : onData(link, copy, data, isEmpty);
             if (applied != null) {
                 pending.add(new Pending(copy, data.highWatermark(), applied));
             }
@@ -341,7 +357,7 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
 
     /// Returns null if the task was released or the response says nothing.
     private @Nullable CompletableFuture<Applied> onData(
-            Copy copy, PartitionData data, boolean isResponseEmpty) throws IOException {
+            Link link, Copy copy, PartitionData data, boolean isResponseEmpty) throws IOException {
         if (data.errorCode() != Errors.NONE.code()) {
             // For OFFSET_OUT_OF_RANGE, the next validation finds out at which end.
             releaseForError(copy, data.errorCode());
@@ -374,11 +390,11 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         }
         copy.sourceStart = Math.max(copy.sourceStart, data.logStartOffset());
         try {
-            return apply(
-                    copy,
+            var batches =
                     isCompactedAway
                             ? FetchedBatches.filler(data.highWatermark(), copy.leader.epoch())
-                            : FetchedBatches.of(records, local.endOffset(), local.lastEpoch()));
+                            : FetchedBatches.of(records, local.endOffset(), local.lastEpoch());
+            return apply(copy, batches, schemasOf(link, copy, batches, data.highWatermark()));
         } catch (LinkException e) {
             fail(copy, e.getMessage());
             return null;
@@ -442,7 +458,25 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         }
     }
 
-    private CompletableFuture<Applied> apply(Copy copy, FetchedBatches batches) {
+    /// Completes with an empty string once the batches can be decoded here, or with the problem.
+    private CompletableFuture<String> schemasOf(
+            Link link, Copy copy, FetchedBatches batches, long sourceEnd) {
+        if (!link.hasPair()
+                || !batches.bytes().hasRemaining()
+                || batches.endOffset() <= copy.schemasEnd) {
+            return HAS_SCHEMAS;
+        }
+        if (schemaCheck == null) {
+            schemaCheck = context.schemaGate().nextCheck();
+        }
+        return schemaCheck.thenApply(problem -> {
+            copy.schemasEnd = problem.isEmpty() ? sourceEnd : 0;
+            return problem;
+        });
+    }
+
+    private CompletableFuture<Applied> apply(
+            Copy copy, FetchedBatches batches, CompletableFuture<String> schemas) {
         var local = copy.local;
         confirmStart(copy);
         var links = context.link.image().links();
@@ -463,11 +497,16 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
             var config = context.link.topicConfig(copy.task.name().topic());
             copy.task.progress.onCompactedBatches(config.deleteRetentionMs(), wallMs);
         }
-        return copy.task.onShard(log -> {
-            var result = bytes.hasRemaining() ? log.append(local.endOffset(), bytes) : null;
-            log.followLogStart(start);
-            return new Applied(result, log.position());
-        });
+        return schemas.thenCompose(problem ->
+                copy.task.onShard(log -> {
+                    if (!problem.isEmpty()) {
+                        return new Applied(
+                                AppendResult.Rejected.of(Errors.REQUEST_TIMED_OUT, problem), null);
+                    }
+                    var result = bytes.hasRemaining() ? log.append(local.endOffset(), bytes) : null;
+                    log.followLogStart(start);
+                    return new Applied(result, log.position());
+                }));
     }
 
     private void onApplied(Link link, Pending pending) {

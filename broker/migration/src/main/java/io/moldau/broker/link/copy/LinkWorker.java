@@ -277,6 +277,7 @@ public final class LinkWorker implements Runnable {
 
     private void closeConnections() {
         sessions.values().forEach(BrokerSession::stop);
+        closeSchemaGate();
         try {
             for (var session : sessions.values()) {
                 session.join();
@@ -284,12 +285,19 @@ public final class LinkWorker implements Runnable {
         } catch (InterruptedException _) {
             signal.stop();
         }
+        closeSchemaGate(); // A session may have opened it again in its last step.
         sessions.clear();
         tasks.clear();
         var client = metadataClient;
         metadataClient = null;
         if (client != null) {
             client.close();
+        }
+    }
+
+    private void closeSchemaGate() {
+        if (context != null) {
+            context.closeSchemaGate();
         }
     }
 

@@ -3,8 +3,10 @@ package io.moldau.broker.link.sync;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.cut.CutCopier;
+import io.moldau.broker.link.schema.SchemaSync;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
+import io.moldau.broker.link.state.CopyTimes;
 import io.moldau.broker.link.state.PairStateCopy;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
@@ -39,6 +41,8 @@ final class StateSync {
         var skipped = copyTopicsAndAccess(source, current, notices);
         var copies = topicsIn(State.COPYING);
         if (current.hasPair()) {
+            notices.addAll(SchemaSync.run(link, source.peer()));
+            CopyTimes.record(link, List.of("schemas"));
             // Between switchovers, the controller copies the cuts on a schedule of their own.
             var waitingFor = isFinal ? new CutCopier(link).copyNow(source) : "";
             if (!waitingFor.isEmpty()) {
