@@ -5,6 +5,7 @@ import static io.moldau.metadata.decision.Decision.rejected;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.link.RewindLimit;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.tiering.CommitSegment;
 import io.moldau.proto.tiering.LogChange;
@@ -72,6 +73,12 @@ public final class TieringDecisions {
                             ? "The partition has not been compared with the object store since the recovery."
                             : "The partition has already been compared with the object store.",
                     image);
+        }
+        if ((change.hasCommit() || change.hasMoveStart()) && RewindLimit.holdsAll(image.links())) {
+            return rejected(
+                    image,
+                    Errors.FENCED_LEADER_EPOCH,
+                    "The remote log cannot change until the cluster is a primary or a standby again.");
         }
         return switch (change.getKindCase()) {
             case COMMIT -> commit(change.getCommit(), log, image);

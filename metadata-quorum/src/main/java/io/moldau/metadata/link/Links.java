@@ -6,12 +6,14 @@ import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.LinksSnapshot;
 import io.moldau.proto.link.Progress;
+import io.moldau.proto.link.RewindTask;
 import io.moldau.proto.link.Subject;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -171,6 +173,12 @@ public record Links(
 
     public Links with(LinkedTopic topic) {
         return new Links(links, topics.plus(topic.getName(), topic), earlyProducerIdEnd, rewinds);
+    }
+
+    /// Returns what the node must do before its replica takes a role, or null.
+    public @Nullable RewindTask truncationOf(Uuid topicId, int partition, int nodeId) {
+        var rewind = rewinds.get(topicId, partition);
+        return rewind == null ? null : rewind.getUntruncatedMap().get(nodeId);
     }
 
     public Links with(RewindTable changed) {

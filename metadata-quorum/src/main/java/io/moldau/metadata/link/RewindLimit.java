@@ -1,5 +1,7 @@
 package io.moldau.metadata.link;
 
+import io.moldau.proto.link.PairRole;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.NullMarked;
 
 /// Tells from which offset a rewind may still need the records of a partition. Retention,
@@ -10,15 +12,22 @@ public final class RewindLimit {
 
     private RewindLimit() {}
 
+    /// Returns true in the roles in which any offset may be the target of a rewind.
+    public static boolean holdsAll(Links links) {
+        var link = links.pairLink();
+        return link != null
+                && !Pairs.is(link, PairRole.PRIMARY)
+                && !Pairs.is(link, PairRole.STANDBY);
+    }
+
     public static long of(Links links, String topic, int partition) {
         var link = links.pairLink();
-        if (link == null) {
+        if (link == null || Topic.isInternal(topic)) {
             return NONE;
         }
-        return switch (link.getPair().getOwn().getRole()) {
-            case PRIMARY -> NONE;
-            case STANDBY -> Cuts.stableLimit(links, topic, partition);
-            case PROMOTING, FENCED, REJOINING, UNRECOGNIZED -> 0;
-        };
+        if (holdsAll(links)) {
+            return 0;
+        }
+        return Pairs.is(link, PairRole.STANDBY) ? Cuts.stableLimit(links, topic, partition) : NONE;
     }
 }

@@ -1,7 +1,6 @@
 package io.moldau.metadata.link;
 
 import io.moldau.proto.link.Rewind;
-import io.moldau.proto.link.RewindTask;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -59,12 +58,6 @@ public record RewindTable(PMap<String, Rewind> byPartition) {
 
     public static boolean isSaving(Rewind rewind) {
         return rewind.getStage() == Rewind.Stage.SAVING;
-    }
-
-    /// Returns what the node must do before its replica takes a role, or null.
-    public @Nullable RewindTask truncationOf(Uuid topicId, int partition, int nodeId) {
-        var rewind = get(topicId, partition);
-        return rewind == null ? null : rewind.getUntruncatedMap().get(nodeId);
     }
 
     public RewindTable with(Rewind rewind) {

@@ -2,6 +2,7 @@ package io.moldau.metadata.tier;
 
 import io.moldau.metadata.collection.HashTrie;
 import io.moldau.proto.tiering.CommitSegment;
+import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import io.moldau.proto.tiering.TieringState;
 import java.util.HashSet;
@@ -136,6 +137,31 @@ public record TieredLogs(HashTrie<Uuid, TieredTopic> topics, TieringState state)
                                     .setCount(log.getSkipped().getCount() + skipped.getCount())
                                     .build()
                             : skipped);
+        }
+        return changed.build();
+    }
+
+    /// Returns the log without the segments after `newest`; without any, it starts again at 0.
+    ///
+    /// @param leaderEpoch the first one in which the removed offsets can be uploaded again
+    public static TieredLog rewind(TieredLog log, @Nullable RemoteSegment newest, int leaderEpoch) {
+        var changed = log.toBuilder().setRewoundEpoch(leaderEpoch);
+        if (newest == null) {
+            changed.clearStartOffset()
+                    .clearStartEpoch()
+                    .clearEndOffset()
+                    .clearOldest()
+                    .clearNewest()
+                    .clearMaxTimestampMs()
+                    .clearDeletedOffset();
+        } else {
+            changed.setNewest(newest)
+                    .setEndOffset(newest.getEndOffset())
+                    .setNextNumber(newest.getNumber() + 1)
+                    .setEndPosition(newest.getEndPosition());
+        }
+        if (log.getSkipped().getStartOffset() >= changed.getEndOffset()) {
+            changed.clearSkipped();
         }
         return changed.build();
     }

@@ -474,6 +474,10 @@ public final class LogDirectory implements AutoCloseable {
         return EpochCache.latestIn(disk, partitionDirectories.of(partition));
     }
 
+    public Disk disk() {
+        return disk;
+    }
+
     public TruncatedCopies truncatedCopies() {
         return truncatedCopies;
     }

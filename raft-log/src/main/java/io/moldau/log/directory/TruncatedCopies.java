@@ -6,6 +6,7 @@ import io.moldau.log.LogContext;
 import io.moldau.log.LogFiles;
 import io.moldau.log.PartitionLog;
 import io.moldau.log.layout.PartitionDirectoryName;
+import io.moldau.log.layout.SavedRecords;
 import io.moldau.log.layout.StrayRecords;
 import io.moldau.log.layout.TruncatedRecords;
 import io.moldau.log.segment.Segment;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The [TruncatedRecords] of one log directory. Thread-safe.
+/// The [TruncatedRecords] and [SavedRecords] of one log directory. Thread-safe.
 @NullMarked
 public final class TruncatedCopies {
     private static final Logger LOGGER = LoggerFactory.getLogger(TruncatedCopies.class);
@@ -47,6 +48,24 @@ public final class TruncatedCopies {
 
     void onStrayFound(Path stray) {
         TruncatedRecords.read(context.disk(), stray).ifPresent(copy -> copies.put(stray, copy));
+    }
+
+    /// Returns a writer of records that stay until an operator removes them.
+    public SavedRecordsWriter newSavedRecords(TopicPartition partition) {
+        return new SavedRecordsWriter(context, directories, partition);
+    }
+
+    /// Lists the directory.
+    public List<SavedRecords> saved(String topic) {
+        return SavedRecords.in(context.disk(), root, topic);
+    }
+
+    /// Only for an operator's command.
+    public void discard(SavedRecords saved) {
+        var deleted = directories.newPath(saved.partition(), PartitionDirectoryName.DELETED);
+        context.disk().rename(saved.path(), deleted);
+        context.disk().syncDirectory(root);
+        context.fileDeleter().add(deleted, 0);
     }
 
     /// Does no I/O, and includes a copy that an operator has just removed.

@@ -18,16 +18,17 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.jspecify.annotations.Nullable;
 
 /// Reads the records of a [StrayLog] from its segment files, without changing them.
 public final class StrayRecords {
     private final List<Path> segments;
     private final long fromOffset;
 
-    /// By producer id and the offset of each transaction marker: whether it commits. Null until a
-    /// transactional batch is read.
-    private @Nullable Map<Long, NavigableMap<Long, Boolean>> markers;
+    /// By producer id and the offset of each transaction marker in the first `markerSegments`:
+    /// whether it commits.
+    private final Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
+
+    private int markerSegments;
 
     /// The outcome of a record's transaction, as far as the directory has it.
     public enum Outcome {
@@ -144,8 +145,12 @@ public final class StrayRecords {
 
     /// @param action returns false to end the scan
     private List<Path> scan(Predicate<RecordBatch> action) throws IOException {
+        return scan(segments, action);
+    }
+
+    private List<Path> scan(List<Path> files, Predicate<RecordBatch> action) throws IOException {
         var corrupt = new ArrayList<Path>();
-        for (var segment : segments) {
+        for (var segment : files) {
             var records = FileRecords.open(segment.toFile(), false);
             try (var channel = records.channel()) { // FileRecords.close would truncate the file.
                 long bytes = 0;
@@ -169,36 +174,39 @@ public final class StrayRecords {
         if (!batch.isTransactional()) {
             return Outcome.NO_TRANSACTION;
         }
-        if (markers == null) {
-            markers = readMarkers();
+        var ofProducer = markers.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>());
+        while (ofProducer.ceilingEntry(batch.lastOffset()) == null
+                && markerSegments < segments.size()) {
+            readMarkers();
         }
-        var ofProducer = markers.get(batch.producerId());
-        var marker = ofProducer == null ? null : ofProducer.ceilingEntry(batch.lastOffset());
+        var marker = ofProducer.ceilingEntry(batch.lastOffset());
         if (marker == null) {
             return Outcome.OPEN;
         }
         return marker.getValue() ? Outcome.COMMITTED : Outcome.ABORTED;
     }
 
-    private Map<Long, NavigableMap<Long, Boolean>> readMarkers() {
-        var found = new HashMap<Long, NavigableMap<Long, Boolean>>();
+    /// Reads those of the next segment, so that a page does not cost a scan of the whole log.
+    private void readMarkers() {
+        var segment = segments.get(markerSegments++);
         try {
-            scan(batch -> {
-                if (batch.isControlBatch()) {
-                    batch.ensureValid();
-                    for (var marker : batch) {
-                        found.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
-                                .put(
-                                        marker.offset(),
-                                        ControlRecordType.parse(marker.key())
-                                                == ControlRecordType.COMMIT);
-                    }
-                }
-                return true;
-            });
+            scan(
+                    List.of(segment),
+                    batch -> {
+                        if (batch.isControlBatch()) {
+                            batch.ensureValid();
+                            for (var marker : batch) {
+                                markers.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
+                                        .put(
+                                                marker.offset(),
+                                                ControlRecordType.parse(marker.key())
+                                                        == ControlRecordType.COMMIT);
+                            }
+                        }
+                        return true;
+                    });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return found;
     }
 }

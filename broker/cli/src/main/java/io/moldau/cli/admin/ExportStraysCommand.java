@@ -8,10 +8,7 @@ import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.function.BinaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Print the records of a topic that an election has lost and that a replica has kept, as JSON Lines for moldau produce --format json.",
-            "It needs Read on the topic, and runs on any machine. Of several copies from the same offset, it prints the longest."
+            "Print the records of a topic that a failback or a forced promotion has saved, or that an election has lost and a replica has kept, as JSON Lines for moldau produce --format json.",
+            "It needs Read on the topic, and runs on any machine. Of the copies that several replicas have, it prints the longest."
         })
 @NullMarked
 public final class ExportStraysCommand extends DiagnosticsCommand {
@@ -43,7 +40,7 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
         if (lists) {
             list(strays);
         } else {
-            export(diagnostics(admin), longestOf(strays));
+            export(diagnostics(admin), StraySelection.of(strays));
         }
         var unavailable =
                 page.unavailableNodes().stream()
@@ -68,9 +65,11 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
                     stray.firstOffset(),
                     stray.endOffset(),
                     stray.node(),
-                    Instant.ofEpochMilli(stray.expiresAtMs())
-                            .truncatedTo(ChronoUnit.SECONDS)
-                            .toString());
+                    stray.saved() != null
+                            ? "never"
+                            : Instant.ofEpochMilli(stray.expiresAtMs())
+                                    .truncatedTo(ChronoUnit.SECONDS)
+                                    .toString());
         }
         print(table, noCopies());
     }
@@ -82,25 +81,8 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
                         .formatted(node);
     }
 
-    /// A node has several copies from one offset only after several elections, so they differ.
-    private static List<TopicStray> longestOf(List<TopicStray> strays) {
-        var longest = new HashMap<List<Number>, TopicStray>();
-        for (var stray : strays) {
-            longest.merge(
-                    startOf(stray),
-                    stray,
-                    BinaryOperator.maxBy(Comparator.comparingLong(TopicStray::endOffset)));
-        }
-        return strays.stream()
-                .filter(stray -> longest.getOrDefault(startOf(stray), stray).node() == stray.node())
-                .toList();
-    }
-
-    private static List<Number> startOf(TopicStray stray) {
-        return List.of(stray.partition(), stray.firstOffset());
-    }
-
-    private void export(Diagnostics diagnostics, List<TopicStray> strays) throws Exception {
+    private void export(Diagnostics diagnostics, StraySelection selection) throws Exception {
+        var strays = selection.copies();
         long records = 0;
         boolean isCorrupt = false;
         for (var stray : strays) {
@@ -109,8 +91,9 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
                 var page =
                         diagnostics.strayRecords(
                                 new StrayRecordsRequest(topic, stray.node(), stray.name(), offset));
-                page.lines().forEach(session().out()::println);
-                records += page.lines().size();
+                var lines = selection.unprinted(stray, page.lines());
+                lines.forEach(session().out()::println);
+                records += lines.size();
                 isCorrupt |= page.corrupt();
                 offset = page.nextOffset();
             }

@@ -18,12 +18,14 @@ import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
+import io.moldau.broker.admin.model.StrayModel.DiscardedRecords;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
 import io.moldau.broker.admin.model.StrayModel.TopicStray;
 import io.moldau.broker.admin.model.TopicModel.PartitionTiers;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
+import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopic;
 import io.moldau.broker.admin.model.TrashModel.DeletedTopicRequest;
@@ -108,6 +110,11 @@ public final class Diagnostics {
 
     public Page<TopicStray> strays(String topic) throws Exception {
         return orFail(() -> api.list(ApiRoutes.STRAYS, page -> new TopicListRequest(topic, page)));
+    }
+
+    public DiscardedRecords discardSaved(String topic) throws Exception {
+        var _ = strays(topic); // Selects the node, and rejects an unknown topic.
+        return orFail(() -> api.delete(ApiRoutes.DISCARD_SAVED, new TopicRequest(topic)));
     }
 
     public StrayRecordPage strayRecords(StrayRecordsRequest request) throws Exception {

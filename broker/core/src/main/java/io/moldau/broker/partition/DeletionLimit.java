@@ -14,6 +14,7 @@ final class DeletionLimit {
     private final Supplier<@Nullable RemoteLogs> remoteLogs;
     private final Runnable onSearched;
     private long generation;
+    private int rewoundEpoch;
     private long confirmedEnd;
     private boolean isSearching;
 
@@ -33,8 +34,9 @@ final class DeletionLimit {
             // The settings may have arrived before the state.
             return log.config().tiered().enabled() ? 0 : Long.MAX_VALUE;
         }
-        return Math.max(
-                state.getStartOffset(), generation == state.getGeneration() ? confirmedEnd : 0);
+        boolean isSameLog =
+                generation == state.getGeneration() && rewoundEpoch == state.getRewoundEpoch();
+        return Math.max(state.getStartOffset(), isSameLog ? confirmedEnd : 0);
     }
 
     /// Begins to look for the objects that would raise the limit to `wanted`.
@@ -57,6 +59,7 @@ final class DeletionLimit {
     private void onConfirmed(TieredLog state, long end) {
         isSearching = false;
         generation = state.getGeneration();
+        rewoundEpoch = state.getRewoundEpoch();
         confirmedEnd = end;
         onSearched.run();
     }

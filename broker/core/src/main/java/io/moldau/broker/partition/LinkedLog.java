@@ -117,7 +117,8 @@ public final class LinkedLog {
     public void followLogStart(long offset) {
         var position = position();
         if (position != null) {
-            long target = Math.min(offset, position.highWatermark());
+            long target =
+                    Math.min(Math.min(offset, position.highWatermark()), partition.rewindLimit());
             if (target > position.startOffset()) {
                 partition.recordDeleter().followSourceStart(target);
             }

@@ -283,6 +283,11 @@ public final class Partition implements MovableLog, AppendTarget {
     }
 
     @Override
+    public long rewindLimit() {
+        return components.retention.rewindLimit();
+    }
+
+    @Override
     public long replicatedEndOffset() {
         return replica.replicatedEndOffset();
     }

@@ -5,6 +5,9 @@ import io.moldau.broker.replica.Replica;
 import io.moldau.broker.replica.ReplicaContext;
 import io.moldau.log.LogTiering;
 import io.moldau.log.PartitionLog;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.link.RewindLimit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /// Rolls and flushes a replica's log, and deletes the segments that neither consumers nor the
@@ -13,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
 record PartitionRetention(
         ReplicaContext context,
         Replica replica,
+        Supplier<ClusterImage> image,
         LinkWriteCheck linkCheck,
         PartitionTier tier,
         RecordDeleter recordDeleter,
@@ -21,7 +25,7 @@ record PartitionRetention(
     /// Returns true if segments were deleted.
     boolean apply(PartitionLog log, boolean mayRoll) {
         long nowMs = context.clock().wallMs();
-        long deletableEnd = deletableEnd(log);
+        long deletableEnd = Math.min(deletableEnd(log), rewindLimit());
         recordDeleter.followTieredStart();
         replica.followLeaderStart();
         boolean deletedSegments =
@@ -51,5 +55,16 @@ record PartitionRetention(
         var log = replica.logHandle().log();
         deletionLimit.raiseTo(leaderStartOffset, tier.state(), log);
         return Math.min(leaderStartOffset, deletionLimit.offset(tier.state(), log));
+    }
+
+    /// See [io.moldau.broker.storage.ManagedLog#rewindLimit].
+    long rewindLimit() {
+        if (replica.view().truncation() != null) {
+            return 0;
+        }
+        var links = image.get().links();
+        return links.pairLink() == null
+                ? Long.MAX_VALUE
+                : RewindLimit.of(links, context.name().topic(), context.name().partition());
     }
 }

@@ -7,6 +7,7 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.TimestampOffset;
 import io.moldau.log.TimestampSearch;
 import io.moldau.metadata.tier.TieredLogs;
+import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import java.util.HashMap;
 import java.util.Map;
@@ -197,6 +198,11 @@ public final class PartitionTier {
     /// See [RemoteLogs#timestampNear].
     CompletableFuture<Long> timestampNear(TieredLog state, long offset) {
         return remote(state, logs -> logs.timestampNear(state, offset));
+    }
+
+    /// See [RemoteLogs#segmentBefore].
+    CompletableFuture<Optional<RemoteSegment>> segmentBefore(TieredLog state, long offset) {
+        return remote(state, logs -> logs.segmentBefore(state, offset));
     }
 
     /// See [PartitionLog#visibleEndFor].

@@ -2,6 +2,7 @@ package io.moldau.broker.partition;
 
 import io.moldau.log.EpochEnd;
 import io.moldau.log.TimestampOffset;
+import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +32,9 @@ public interface RemoteLogs {
 
     /// Returns the end of a leader epoch that is older than the last one of the log's segments.
     CompletableFuture<EpochEnd> endOffsetFor(TieredLog log, int epoch);
+
+    /// Returns the last segment that ends at or below `offset`, which must be within the log.
+    CompletableFuture<Optional<RemoteSegment>> segmentBefore(TieredLog log, long offset);
 
     /// Deletes the records below `offset`. Completes when the quorum has committed that.
     CompletableFuture<?> moveStart(TieredLog log, int leaderEpoch, long offset);

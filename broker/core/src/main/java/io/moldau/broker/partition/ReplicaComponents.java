@@ -65,7 +65,7 @@ final class ReplicaComponents implements ReplicaListener {
         var deletionLimit = new DeletionLimit(context, remoteLogs, onDeletable);
         this.retention =
                 new PartitionRetention(
-                        context, replica, linkCheck, tier, recordDeleter, deletionLimit);
+                        context, replica, image, linkCheck, tier, recordDeleter, deletionLimit);
         this.requests = new PartitionRequests(context, replica, appender, recordDeleter);
     }
 

@@ -238,6 +238,7 @@ public final class ReplicaManager {
                     .forEachDifference(
                             before.trash().topics(), (id, _, _) -> forgetIfGone(id, after));
             updateTiers(before.tieredLogs(), after);
+            updateTruncations(before, after);
             updateLeaders(before, after);
         }
         // Publish the image last, so that a request that sees it finds each partition in its new
@@ -280,6 +281,26 @@ public final class ReplicaManager {
         }
     }
 
+    /// A truncation begins with a new leader epoch, but ends without a change of the partition.
+    @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
+    private void updateTruncations(ClusterImage before, ClusterImage after) {
+        if (before.links().rewinds() == after.links().rewinds()) {
+            return;
+        }
+        for (var partition : partitions.values()) {
+            var view = partition.replica().view();
+            if (view.truncation() != null
+                    && after.links()
+                                    .truncationOf(
+                                            partition.topicId(),
+                                            partition.name().partition(),
+                                            nodeId)
+                            == null) {
+                partition.applyMetadata(viewOf(partition.name(), view.image(), after));
+            }
+        }
+    }
+
     private void applyTopic(TopicImage topic, ClusterImage source) {
         for (int i = 0; i < topic.partitions().size(); i++) {
             var assigned = topic.partitions().get(i);
@@ -318,7 +339,10 @@ public final class ReplicaManager {
                 minIsr,
                 isBalancerMove,
                 topic == null ? null : source.tieredLogs().log(topic.id(), name.partition()),
-                source.links().copiedEpochEnd(name.topic()));
+                source.links().copiedEpochEnd(name.topic()),
+                topic == null
+                        ? null
+                        : source.links().truncationOf(topic.id(), name.partition(), nodeId));
     }
 
     private void addPartition(TopicPartition name, Uuid topicId, PartitionView view) {

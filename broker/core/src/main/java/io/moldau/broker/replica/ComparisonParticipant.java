@@ -38,7 +38,8 @@ final class ComparisonParticipant {
     /// disk failure can shorten it, so a report that differs from the log is replaced.
     void update(PartitionView view) {
         var image = view.image();
-        if (!mayReport()) {
+        // The records that a rewind is going to remove must not win an election.
+        if (!mayReport() || (view.truncation() != null && !logHandle.isMissing())) {
             return;
         }
         if (!hasBeenInSync && image.isr().contains(context.nodeId())) {

@@ -2,6 +2,7 @@ package io.moldau.broker.replica;
 
 import io.moldau.broker.replication.NodeEpochs;
 import io.moldau.metadata.PartitionImage;
+import io.moldau.proto.link.RewindTask;
 import io.moldau.proto.tiering.TieredLog;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// @param tier null unless the topic is tiered. A leader must know all segments that were committed
 ///   before its epoch
 /// @param copiedEpochEnd see [io.moldau.metadata.link.Links#copiedEpochEnd]
+/// @param truncation null unless a rewind must truncate this replica before it takes a role
 public record PartitionView(
         PartitionImage image,
         NodeEpochs nodes,
         int minIsr,
         boolean isBalancerMove,
         @Nullable TieredLog tier,
-        int copiedEpochEnd) {
+        int copiedEpochEnd,
+        @Nullable RewindTask truncation) {
     /// The ISR size that `acks=all` requires: `min.insync.replicas`, capped by the number of
     /// replicas.
     public int effectiveMinIsr() {

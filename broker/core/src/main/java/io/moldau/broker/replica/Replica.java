@@ -10,11 +10,13 @@ import io.moldau.log.PartitionLog;
 import io.moldau.log.batch.PreparedBatch;
 import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.LogCorruption;
+import io.moldau.proto.link.RewindTask;
 import io.moldau.proto.tiering.TieredLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
@@ -187,6 +189,40 @@ public final class Replica {
         roleManager.restartInNextEpoch(offset);
     }
 
+    /// Performs the [truncation of a rewind][PartitionView#truncation]. The log must be ready.
+    ///
+    /// @param onFinished receives false if the task is not the current one or the disk has failed
+    public void rewind(RewindTask task, long offset, Consumer<Boolean> onFinished) {
+        if (!task.equals(view().truncation())
+                || !(roleManager.currentRole() instanceof ReplicaRole.Offline)) {
+            onFinished.accept(false);
+            return;
+        }
+        logHandle.runGuarded(() -> startTruncation(offset));
+        logHandle.whenAttached(() ->
+                onFinished.accept(logHandle.isOpen() && logHandle.log().logEndOffset() <= offset));
+    }
+
+    private void startTruncation(long offset) {
+        var log = logHandle.log();
+        if (log.logEndOffset() <= offset) {
+            return;
+        }
+        long point = offset <= log.logStartOffset() ? offset : log.truncationPoint(offset);
+        // Recovery would take a stored high watermark above the log's end for a loss.
+        highWatermark.updateAsFollower(Math.min(highWatermark.offset(), point));
+        AsyncLogTruncation.start(
+                logHandle,
+                point,
+                point < log.logStartOffset(),
+                AsyncLogTruncation.NO_COPY,
+                () -> {
+                    if (log.cleaning().expiredUpTo() > point) {
+                        log.cleaning().storeExpiredUpTo(point);
+                    }
+                });
+    }
+
     private int epochAsLeader() {
         var role = roleManager.currentRole();
         Invariant.check(!(role instanceof FollowerRole), "a follower appended a client's records");
@@ -292,6 +328,7 @@ public final class Replica {
     public boolean isOfflineLeader() {
         return view().image().leader() == context.nodeId()
                 && roleManager.currentRole() instanceof ReplicaRole.Offline
+                && view().truncation() == null
                 && context.peers().isNodeRegistered()
                 && !roleManager.isStopped();
     }

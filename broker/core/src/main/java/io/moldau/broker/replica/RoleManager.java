@@ -52,6 +52,7 @@ final class RoleManager implements RoleOwner {
         this.isRoleDeferred = logHandle.isMissing(); // No open will end and start a transition.
         this.role =
                 isSoleReplica(view.image())
+                                && view.truncation() == null
                                 && !logHandle.isMissing()
                                 && !comparisons.awaitsRegistration()
                         ? soleReplica(view.image())
@@ -147,7 +148,7 @@ final class RoleManager implements RoleOwner {
                 next.image().leaderEpoch(),
                 previous.leaderEpoch());
         logHandle.runGuarded(() -> logHandle.setForeignEpochs(next.image()));
-        if (continuesIn(previous, next.image())) {
+        if (next.truncation() == null && continuesIn(previous, next.image())) {
             previous.onMetadata(next);
         } else {
             previous.stop();
@@ -239,6 +240,10 @@ final class RoleManager implements RoleOwner {
         if (logHandle.isMissing() || comparisons.mustAwaitElection(image)) {
             return new ReplicaRole.Offline(image.leaderEpoch());
         }
+        if (next.truncation() != null) {
+            repairBeforeRewind(image);
+            return new ReplicaRole.Offline(image.leaderEpoch());
+        }
         if (isSoleReplica(image)) {
             if (logHandle.isOpen()) {
                 logHandle.runGuarded(
@@ -281,6 +286,21 @@ final class RoleManager implements RoleOwner {
                     .setCause(e)
                     .log("replica is offline: log is unavailable");
             return new ReplicaRole.Offline(image.leaderEpoch());
+        }
+    }
+
+    /// Corrupt records cannot be saved. Another replica has them if this one could become a
+    /// follower.
+    private void repairBeforeRewind(PartitionImage image) {
+        if (logHandle.corruption() != null
+                && image.leader() != PartitionImage.NO_LEADER
+                && image.leader() != context.nodeId()
+                && !failureHandler.mustStayOffline(image)
+                && logHandle.isReady()) {
+            logHandle.runGuarded(() -> {
+                CorruptLogRepair.repair(logHandle);
+                highWatermark.onTruncated();
+            });
         }
     }
 

@@ -150,7 +150,7 @@ public final class LogCleanerManager implements AutoCloseable {
             return;
         }
         try {
-            long stableEnd = log.lastStableOffset(managed.highWatermark());
+            long stableEnd = managed.finalEndOffset(log);
             long nowMs = clock.wallMs();
             var plan = log.cleaning().plan(nowMs, stableEnd, managed.replicatedEndOffset());
             maxDirtyRatio.accumulate(plan.dirtyRatio());
@@ -311,7 +311,7 @@ public final class LogCleanerManager implements AutoCloseable {
         }
 
         private long stableEnd() {
-            return log.lastStableOffset(managed.highWatermark());
+            return managed.finalEndOffset(log);
         }
 
         private RuntimeException failure(UncheckedIOException error, BooleanSupplier isCurrent) {

@@ -31,6 +31,17 @@ public interface ManagedLog {
     /// because another replica may still have to copy them from this log.
     long replicatedEndOffset();
 
+    /// Returns the offset from which a rewind may remove the records, so that they must not replace
+    /// earlier ones, be deleted or be uploaded.
+    default long rewindLimit() {
+        return Long.MAX_VALUE;
+    }
+
+    /// Returns the offset below which the records and the outcomes of their transactions are final.
+    default long finalEndOffset(PartitionLog log) {
+        return Math.min(log.lastStableOffset(highWatermark()), rewindLimit());
+    }
+
     /// Rolls, flushes and deletes segments that are due. Returns true if segments were deleted.
     boolean maintain();
 

@@ -78,7 +78,7 @@ class PartitionTierTest {
                         replicas,
                         List.of(),
                         List.of());
-        partition.applyMetadata(new PartitionView(image, view.nodes(), 1, false, tier, 0));
+        partition.applyMetadata(new PartitionView(image, view.nodes(), 1, false, tier, 0, null));
     }
 
     private <T> T onShard(Supplier<T> task) {

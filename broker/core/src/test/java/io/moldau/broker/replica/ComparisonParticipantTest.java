@@ -103,7 +103,7 @@ class ComparisonParticipantTest implements ReplicaLogHandle.Listener {
     }
 
     private static PartitionView viewOf(PartitionImage image, int copiedEpochEnd) {
-        return new PartitionView(image, _ -> 1, 1, false, null, copiedEpochEnd);
+        return new PartitionView(image, _ -> 1, 1, false, null, copiedEpochEnd, null);
     }
 
     private void update(PartitionImage image) {

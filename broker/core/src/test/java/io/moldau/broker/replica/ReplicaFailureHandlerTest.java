@@ -53,7 +53,9 @@ class ReplicaFailureHandlerTest implements ReplicaLogHandle.Listener {
                         () -> ReplicationPeers.NONE);
         var logHandle = new ReplicaLogHandle(context, logManager, LogConfig::defaults, this);
         return new ReplicaFailureHandler(
-                context, logHandle, () -> new PartitionView(image, _ -> 1, 1, false, null, 0));
+                context,
+                logHandle,
+                () -> new PartitionView(image, _ -> 1, 1, false, null, 0, null));
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.moldau.broker.link.copy.LinkWorker;
 import io.moldau.broker.link.copy.LinkedTopicStats;
 import io.moldau.broker.link.peer.PeerMonitor;
 import io.moldau.broker.link.peer.WriteGateRenewer;
+import io.moldau.broker.link.rewind.RewindWorker;
 import io.moldau.broker.link.sync.LinkController;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.metadata.ClusterImage;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Starts and stops the threads of each link on this node. A cluster without links has none.
 /// Thread-safe.
@@ -54,6 +56,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     private final ReplicaManager replicaManager;
     private final Supplier<Optional<Role.Controller>> controllerRole;
     private final Map<String, Running> running = new HashMap<>();
+    private @Nullable RewindWorker rewinds;
     private boolean closed;
 
     /// @param contexts returns the context for the name of a link
@@ -69,6 +72,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     /// Starts the links of the node's first image.
     public void start(ClusterImage image) {
         update(image.links().links());
+        updateRewinds(image);
     }
 
     /// Progress reports change only the topics and wake no thread.
@@ -77,6 +81,19 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     public void onImageChanged(ClusterImage before, ClusterImage after) {
         if (before.links().links() != after.links().links()) {
             update(after.links().links());
+        }
+        if (before.links().rewinds() != after.links().rewinds()) {
+            updateRewinds(after);
+        }
+    }
+
+    /// A replica may have to truncate its log after the link was deleted.
+    private synchronized void updateRewinds(ClusterImage image) {
+        if (rewinds == null && !closed && !image.links().rewinds().all().isEmpty()) {
+            rewinds = RewindWorker.start(contexts.apply(""), replicaManager);
+        }
+        if (rewinds != null) {
+            rewinds.wake();
         }
     }
 
@@ -141,12 +158,17 @@ public final class LinkManager implements ImageListener, AutoCloseable {
 
     @Override
     public void close() {
+        RewindWorker worker;
         synchronized (this) {
             closed = true;
+            worker = rewinds;
         }
         var links = snapshot().values();
         links.forEach(Running::stop);
         try {
+            if (worker != null) {
+                worker.stop(STOP_TIMEOUT);
+            }
             for (var link : links) {
                 for (var thread : link.threads()) {
                     var _ = thread.join(STOP_TIMEOUT);

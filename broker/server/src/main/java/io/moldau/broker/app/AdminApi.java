@@ -358,6 +358,7 @@ final class AdminApi implements RouteSecurity {
         var strays = new LocalStrays(coordinators.replicaManager(), node.clock());
         local.serve(NodeQueries.STRAYS, request -> strays.list(request.topic()));
         local.serve(NodeQueries.STRAY_RECORDS, strays::read);
+        local.serve(NodeQueries.DISCARD_SAVED, request -> strays.discardSaved(request.topic()));
         local.serve(NodeQueries.TOPICS, _ -> reporter.topics());
         local.serve(NodeQueries.SIZES, request -> reporter.sizes(request.topics()));
         local.serve(

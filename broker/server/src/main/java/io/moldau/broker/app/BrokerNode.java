@@ -621,6 +621,11 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /// Package-private for tests.
+    MetadataQuorum quorum() {
+        return quorum;
+    }
+
+    /// Package-private for tests.
     MemoryBudget memory() {
         return memory;
     }

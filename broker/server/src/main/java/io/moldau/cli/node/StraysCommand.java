@@ -1,6 +1,7 @@
 package io.moldau.cli.node;
 
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.cli.admin.DiscardSavedCommand;
 import io.moldau.cli.admin.ExportStraysCommand;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
@@ -42,12 +43,13 @@ import picocli.CommandLine.Parameters;
         name = "strays",
         description = {
             "List, replay, export and remove the partition directories that a node has set aside.",
-            "Except for export, run it on the node's machine; the node may be running."
+            "Except for export and discard, run it on the node's machine; the node may be running."
         },
         subcommands = {
             StraysCommand.ListStrays.class,
             StraysCommand.ReplayStray.class,
             ExportStraysCommand.class,
+            DiscardSavedCommand.class,
             StraysCommand.RemoveStrays.class
         })
 public final class StraysCommand extends CommandGroup {

@@ -44,6 +44,9 @@ final class ObjectSweep {
         reader.list(
                 leadership.log(),
                 (key, object) -> {
+                    if (mayOutliveRewind(key)) {
+                        return !whole && key.startOffset() >= startOffset;
+                    }
                     if (key.endOffset() <= startOffset) {
                         if (!backups.pins(leadership.log(), key.startOffset(), key.endOffset())) {
                             delete(object);
@@ -56,6 +59,15 @@ final class ObjectSweep {
                     return !whole && key.startOffset() >= startOffset;
                 });
         batch.finish();
+    }
+
+    /// A later leader may upload to a log that was rewound, of which this state says nothing. A
+    /// backup may need an object that a rewind has removed from the log.
+    private boolean mayOutliveRewind(SegmentKey key) {
+        var log = leadership.log();
+        return key.uploadEpoch() > leadership.epoch()
+                || (key.uploadEpoch() < log.getRewoundEpoch()
+                        && backups.pins(log, key.startOffset(), key.endOffset()));
     }
 
     private void check(Listed listed) throws IOException {

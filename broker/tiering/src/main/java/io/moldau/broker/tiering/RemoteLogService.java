@@ -11,6 +11,7 @@ import io.moldau.env.FailureCauses;
 import io.moldau.log.EpochEnd;
 import io.moldau.log.TimestampOffset;
 import io.moldau.metadata.Outcome;
+import io.moldau.proto.tiering.RemoteSegment;
 import io.moldau.proto.tiering.TieredLog;
 import java.util.List;
 import java.util.Optional;
@@ -106,6 +107,16 @@ final class RemoteLogService implements RemoteLogs {
                 found = next.getEpoch();
             }
             return new EpochEnd(found, log.getEndOffset());
+        });
+    }
+
+    @Override
+    public CompletableFuture<Optional<RemoteSegment>> segmentBefore(TieredLog log, long offset) {
+        return lookUp(() -> {
+            long end = context.reader().committedAt(log, offset).getStartOffset();
+            return end <= log.getStartOffset()
+                    ? Optional.empty()
+                    : Optional.of(context.reader().committedAt(log, end - 1));
         });
     }
 

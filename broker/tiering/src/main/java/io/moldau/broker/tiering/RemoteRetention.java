@@ -34,7 +34,9 @@ final class RemoteRetention {
             // Records were deleted before the topic was tiered. Followers now wait for the quorum.
             dropUpTo(leadership, local.logStartOffset());
         }
-        if (partition.isLinkCopy() || policy.equals(RetentionPolicy.NONE)) {
+        if (partition.isLinkCopy()
+                || partition.rewindLimit() == 0
+                || policy.equals(RetentionPolicy.NONE)) {
             search.clearFailure();
             return;
         }

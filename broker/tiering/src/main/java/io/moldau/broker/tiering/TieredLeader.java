@@ -26,6 +26,7 @@ final class TieredLeader {
     private long retentionDueMs = Long.MIN_VALUE;
     private long sweepDueMs;
     private long sweptMoveId;
+    private int sweptRewoundEpoch;
     private final UploadLag lag = new UploadLag();
     private volatile RemoteStats.@Nullable Led measured;
 
@@ -121,7 +122,9 @@ final class TieredLeader {
                 log.getDeletedOffset() < log.getStartOffset() && log.getNextNumber() > 0;
         // The target of a move may have had earlier copies of objects that were deleted since.
         long moveId = lastMoveId();
-        sweepDueMs = moveId == sweptMoveId ? sweepDueMs : nowMs();
+        boolean isSwept = moveId == sweptMoveId && log.getRewoundEpoch() == sweptRewoundEpoch;
+        sweepDueMs = isSwept ? sweepDueMs : nowMs();
+        sweptRewoundEpoch = log.getRewoundEpoch();
         sweptMoveId = moveId;
         boolean sweeps = nowMs() >= sweepDueMs;
         var image = context.commands().metadata().image();

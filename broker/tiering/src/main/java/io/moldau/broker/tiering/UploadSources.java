@@ -76,15 +76,15 @@ final class UploadSources {
         }
         var tiering = new LogTiering(local);
         long from = startAfter(log, local);
-        long highWatermark = partition.highWatermark();
+        long limit = Math.min(partition.highWatermark(), partition.rewindLimit());
         if (needsSalvage(local, from)) {
-            return tiering.isFinal(from, local.lastStableOffset(highWatermark));
+            return tiering.isFinal(from, partition.finalEndOffset(local));
         }
         long nowMs = timeFor(from, urgentEnd);
         try {
             // The last stable offset needs the producer state, which an idle log has not loaded.
-            return tiering.isUploadDue(from, highWatermark, nowMs)
-                    && tiering.isUploadDue(from, local.lastStableOffset(highWatermark), nowMs);
+            return tiering.isUploadDue(from, limit, nowMs)
+                    && tiering.isUploadDue(from, partition.finalEndOffset(local), nowMs);
         } catch (CorruptLogException e) {
             onInvalidRecords(e.corruption().fromOffset());
             throw e;
@@ -99,7 +99,7 @@ final class UploadSources {
                 && tiering.isMoreDueThan(
                         context.writer().sourceBytesMax(),
                         from,
-                        local.lastStableOffset(partition.highWatermark()),
+                        partition.finalEndOffset(local),
                         timeFor(from, urgentEnd));
     }
 
@@ -115,7 +115,7 @@ final class UploadSources {
                             ? corrupt
                             : null;
             if (!needsSalvage(local, from)) {
-                long stableOffset = local.lastStableOffset(partition.highWatermark());
+                long stableOffset = partition.finalEndOffset(local);
                 var source = tiering.nextUpload(from, stableOffset, timeFor(from, urgentEnd));
                 return source == null ? null : new Next(source, skipped);
             }

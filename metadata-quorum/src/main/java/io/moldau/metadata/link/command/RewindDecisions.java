@@ -10,6 +10,7 @@ import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.TopicEdit;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.metadata.link.RewindTable;
+import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.link.BeginRewinds;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.PairChange;
@@ -19,6 +20,7 @@ import io.moldau.proto.link.Rewind;
 import io.moldau.proto.link.Rewind.Stage;
 import io.moldau.proto.link.RewindTarget;
 import io.moldau.proto.link.RewindTask;
+import io.moldau.proto.link.TierCut;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -33,10 +35,12 @@ final class RewindDecisions {
     private final ClusterImage image;
     private final Map<Uuid, TopicEdit> topics = new HashMap<>();
     private RewindTable table;
+    private TieredLogs tiers;
 
     RewindDecisions(ClusterImage image) {
         this.image = image;
         this.table = image.links().rewinds();
+        this.tiers = image.tieredLogs();
     }
 
     Decision begin(Link link, PairChange change) {
@@ -54,7 +58,7 @@ final class RewindDecisions {
                     || (truncates(target) && target.getTruncateTo() > target.getSaveFrom())) {
                 return invalid(image, "The offsets of the rewind are invalid.");
             }
-            begin(entry, change);
+            begin(entry, change, Pairs.is(link, PairRole.REJOINING));
         }
         return result();
     }
@@ -68,7 +72,7 @@ final class RewindDecisions {
     }
 
     /// A rewind that is still saving keeps its target. The controller repeats its request.
-    private void begin(BeginRewinds.Entry entry, PairChange change) {
+    private void begin(BeginRewinds.Entry entry, PairChange change, boolean copiesAgain) {
         var previous =
                 Objects.requireNonNullElse(
                         table.get(Uuid.fromString(entry.getTopicId()), entry.getPartition()),
@@ -84,7 +88,11 @@ final class RewindDecisions {
                         .setTopicId(entry.getTopicId())
                         .setPartition(entry.getPartition())
                         .setPairEpoch(change.getEpoch())
-                        .setTask(RewindTask.newBuilder().setId(id).setTarget(entry.getTarget()))
+                        .setTask(
+                                RewindTask.newBuilder()
+                                        .setId(id)
+                                        .setTarget(entry.getTarget())
+                                        .setCopiesAgain(copiesAgain))
                         .setEarlierSavedRecords(
                                 isSameEpoch
                                         ? previous.getEarlierSavedRecords()
@@ -114,6 +122,11 @@ final class RewindDecisions {
         } else if (entry.hasSaved() && saves) {
             var savedBy = new TreeSet<>(rewind.getSavedByList());
             savedBy.add(nodeId);
+            var cut = entry.getSaved().getTierCut();
+            if (entry.getSaved().hasTierCut()
+                    && (!rewind.hasTierCut() || endOf(cut) < endOf(rewind.getTierCut()))) {
+                changed.setTierCut(cut);
+            }
             changed.clearSavedBy()
                     .addAllSavedBy(savedBy)
                     .setSavedRecords(
@@ -145,33 +158,66 @@ final class RewindDecisions {
 
     private void beginTruncation(Rewind.Builder rewind, PartitionImage partition) {
         var target = rewind.getTask().getTarget();
-        if (!truncates(target)) {
-            if (!rewind.getSavedByList().isEmpty()) {
-                rewind.setStage(Stage.TRUNCATING)
-                        .setTruncatedTo(target.getTruncateTo())
-                        .clearProblems();
-            }
-            return;
+        var id = Uuid.fromString(rewind.getTopicId());
+        var tier = tiers.log(id, rewind.getPartition());
+        if (rewind.getSavedByCount() == 0 && (tier != null || !truncates(target))) {
+            return; // No replica would save these records later.
         }
-        long offset = rewind.getCompacted() ? 0 : target.getTruncateTo();
         rewind.clearProblems();
+        long offset = truncationOffset(rewind);
         if (offset < target.getSaveFrom() && !copiesAgain()) {
             rewind.setStage(Stage.CANCELLED);
             return;
         }
         rewind.setStage(Stage.TRUNCATING).setTruncatedTo(offset);
-        for (int nodeId : partition.replicas()) {
-            var task = rewind.getUntruncatedOrDefault(nodeId, rewind.getTask()).toBuilder();
-            task.getTargetBuilder()
-                    .setTruncateTo(Math.min(offset, task.getTarget().getTruncateTo()));
-            rewind.putUntruncated(nodeId, task.build());
+        if (!truncates(target)) {
+            return;
         }
-        var id = Uuid.fromString(rewind.getTopicId());
+        for (int nodeId : partition.replicas()) {
+            rewind.putUntruncated(nodeId, taskOf(nodeId, rewind));
+        }
+        if (tier != null && offset < tier.getEndOffset()) {
+            var newest = offset == 0 ? null : rewind.getTierCut().getNewest();
+            tiers =
+                    tiers.with(
+                            Objects.requireNonNull(tiers.topics().get(id))
+                                    .with(
+                                            TieredLogs.rewind(
+                                                    tier, newest, partition.leaderEpoch() + 1)));
+        }
         topics.computeIfAbsent(id, _ -> new TopicEdit(Objects.requireNonNull(image.topic(id))))
                 .set(
                         rewind.getPartition(),
                         partition.withEpochs(
                                 partition.leaderEpoch() + 1, partition.partitionEpoch() + 1));
+    }
+
+    /// An object cannot be shortened, so the local logs end where the last one that stays ends.
+    private long truncationOffset(Rewind.Builder rewind) {
+        var target = rewind.getTask().getTarget();
+        if (!truncates(target)) {
+            return target.getTruncateTo();
+        }
+        if (rewind.getCompacted()) {
+            return 0;
+        }
+        var tier = tiers.log(Uuid.fromString(rewind.getTopicId()), rewind.getPartition());
+        return rewind.hasTierCut() || (tier != null && target.getTruncateTo() < tier.getEndOffset())
+                ? Math.min(target.getTruncateTo(), endOf(rewind.getTierCut()))
+                : target.getTruncateTo();
+    }
+
+    private static long endOf(TierCut cut) {
+        return cut.getNewest().getEndOffset();
+    }
+
+    private static RewindTask taskOf(int nodeId, Rewind.Builder rewind) {
+        var latest = rewind.getTask();
+        var task = rewind.getUntruncatedOrDefault(nodeId, latest).toBuilder();
+        var target = task.getTargetBuilder();
+        target.setSaveFrom(Math.min(target.getSaveFrom(), latest.getTarget().getSaveFrom()))
+                .setTruncateTo(Math.min(target.getTruncateTo(), rewind.getTruncatedTo()));
+        return task.setCopiesAgain(task.getCopiesAgain() || latest.getCopiesAgain()).build();
     }
 
     /// Records that are removed without being saved must come back from the peer.
@@ -193,7 +239,7 @@ final class RewindDecisions {
     }
 
     private Decision result() {
-        var edit = new ImageEdit(image).links(image.links().with(table));
+        var edit = new ImageEdit(image).links(image.links().with(table)).tieredLogs(tiers);
         topics.values().forEach(topic -> edit.put(topic.build()));
         return done(edit.build());
     }

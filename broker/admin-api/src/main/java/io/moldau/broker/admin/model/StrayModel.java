@@ -5,13 +5,15 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /// The records that replicas have truncated after an election, although they may have been
-/// acknowledged.
+/// acknowledged, and those that a cluster of a standby pair has saved.
 @NullMarked
 public final class StrayModel {
     private StrayModel() {}
 
     /// @param name the stray directory on the node
     /// @param endOffset exclusive
+    /// @param expiresAtMs -1 for saved records
+    /// @param saved null unless a failback or a forced promotion has saved the records
     public record TopicStray(
             int node,
             String name,
@@ -19,7 +21,16 @@ public final class StrayModel {
             @Exact long firstOffset,
             @Exact long endOffset,
             long createdMs,
-            long expiresAtMs) {}
+            long expiresAtMs,
+            @Nullable SavedCopy saved) {}
+
+    /// The copies of a partition with the same `topicId` and `rewindId` come from its replicas.
+    ///
+    /// @param leaderEpoch that of the last record, or -1
+    public record SavedCopy(String topicId, long rewindId, long leaderEpoch, long records) {}
+
+    /// @param copies the number of directories that were deleted
+    public record DiscardedRecords(int copies) {}
 
     /// @param offset the first offset to return; by default that of the stray
     public record StrayRecordsRequest(

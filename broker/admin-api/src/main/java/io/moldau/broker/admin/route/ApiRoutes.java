@@ -73,6 +73,7 @@ import io.moldau.broker.admin.model.SchemaModel.SubjectSummary;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.SessionModel.Session;
+import io.moldau.broker.admin.model.StrayModel.DiscardedRecords;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
 import io.moldau.broker.admin.model.StrayModel.TopicStray;
@@ -269,7 +270,7 @@ public final class ApiRoutes {
     public static final ApiRoute<TopicListRequest, Page<TopicStray>> STRAYS =
             list("GET /topics/{topic}/strays", TopicListRequest.class, TopicStray.class)
                     .summary(
-                            "Lists the records that replicas have kept after an election that lost them")
+                            "Lists the records that replicas have kept after an election that lost them, or saved for a failback or promotion")
                     .requires(onTopic(READ, ApiKeys.FETCH));
     public static final ApiRoute<StrayRecordsRequest, StrayRecordPage> STRAY_RECORDS =
             route(
@@ -278,6 +279,10 @@ public final class ApiRoutes {
                             StrayRecordPage.class)
                     .summary("Reads such records from one node")
                     .requires(onTopic(READ, ApiKeys.FETCH));
+    public static final ApiRoute<TopicRequest, DiscardedRecords> DISCARD_SAVED =
+            route("DELETE /topics/{topic}/strays", TopicRequest.class, DiscardedRecords.class)
+                    .summary("Deletes the records that were saved for a failback or promotion")
+                    .requires(onTopic(DELETE, ApiKeys.DELETE_RECORDS));
     public static final ApiRoute<ProduceRecordRequest, Produced> PRODUCE =
             route("POST /topics/{topic}/records", ProduceRecordRequest.class, Produced.class)
                     .summary("Produces a record")

@@ -13,6 +13,7 @@ import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
+import io.moldau.broker.admin.model.StrayModel.DiscardedRecords;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
 import io.moldau.broker.admin.model.StrayModel.TopicStray;
@@ -56,6 +57,8 @@ public final class NodeQueries {
             NodeQuery.of("tiers", TopicRequest.class, TiersReport.class);
     public static final NodeQuery<TopicRequest, StraysReport> STRAYS =
             NodeQuery.of("strays", TopicRequest.class, StraysReport.class);
+    public static final NodeQuery<TopicRequest, DiscardedRecords> DISCARD_SAVED =
+            NodeQuery.of("discard-saved", TopicRequest.class, DiscardedRecords.class);
     public static final NodeQuery<StrayRecordsRequest, StrayRecordsReport> STRAY_RECORDS =
             NodeQuery.of("stray-records", StrayRecordsRequest.class, StrayRecordsReport.class);
     public static final NodeQuery<Empty, GroupsReport> GROUPS =

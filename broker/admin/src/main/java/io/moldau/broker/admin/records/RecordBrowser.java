@@ -121,9 +121,9 @@ public final class RecordBrowser {
         return current.users() != call.image().users() || current.tokens() != call.image().tokens();
     }
 
-    /// Reads the records that a replica has kept after an election that lost them.
+    /// Reads the records that a replica has kept or saved. Saved ones outlast their topic.
     public StrayRecordPage readStray(ApiCall call, StrayRecordsRequest request) {
-        var audit = new RecordAudit(call, "ExportRecords", call.topic(request.topic()).name());
+        var audit = new RecordAudit(call, "ExportRecords", request.topic());
         return audit.record(() -> {
             var page =
                     limiter.run(

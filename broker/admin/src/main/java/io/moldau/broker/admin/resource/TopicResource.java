@@ -9,7 +9,6 @@ import io.moldau.broker.admin.cluster.NodeQueries.TopicsReport;
 import io.moldau.broker.admin.cluster.NodeResults;
 import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.model.Page;
-import io.moldau.broker.admin.model.StrayModel.TopicStray;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
@@ -20,6 +19,7 @@ import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicSegment;
 import io.moldau.broker.admin.model.TopicModel.TopicSummary;
 import io.moldau.broker.admin.model.TopicModel.TopicsRequest;
+import io.moldau.broker.admin.records.SavedRecordsDeletion;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.config.BrokerConfig;
@@ -72,7 +72,8 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
                                 .getFirst());
         handlers.on(ApiRoutes.PARTITIONS, TopicResource::partitions);
         handlers.on(ApiRoutes.PRODUCERS, TopicResource::producers);
-        handlers.on(ApiRoutes.STRAYS, TopicResource::strays);
+        handlers.on(ApiRoutes.STRAYS, TopicStrays::list);
+        handlers.on(ApiRoutes.DISCARD_SAVED, SavedRecordsDeletion::run);
         handlers.on(ApiRoutes.SEGMENTS, TopicResource::segments);
         handlers.on(ApiRoutes.INVALID_PRODUCERS, InvalidProducerResource::list);
         TieringResource.register(handlers);
@@ -257,25 +258,6 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         var requested = new DescribeProducersRequestData.TopicRequest().setName(topic);
         request.topics().add(requested.setPartitionIndexes(partitions));
         return request;
-    }
-
-    private static Page<TopicStray> strays(ApiCall call, TopicListRequest request) {
-        var nodes =
-                call.topic(request.topic()).partitions().stream()
-                        .flatMap(partition -> partition.replicas().stream())
-                        .collect(Collectors.toSet());
-        var reports =
-                call.cluster()
-                        .queryAll(nodes, NodeQueries.STRAYS, new TopicRequest(request.topic()));
-        return Pages.of(
-                TopicStray.class,
-                reports.concat(NodeQueries.StraysReport::strays),
-                request.page(),
-                Comparator.comparingInt(TopicStray::partition)
-                        .thenComparingLong(TopicStray::firstOffset)
-                        .thenComparingInt(TopicStray::node)
-                        .thenComparing(TopicStray::name),
-                reports.unavailable());
     }
 
     private static Page<TopicSegment> segments(ApiCall call, SegmentsRequest request) {

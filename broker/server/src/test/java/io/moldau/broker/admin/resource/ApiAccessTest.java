@@ -124,6 +124,7 @@ class ApiAccessTest {
                             ApiRoutes.EXPORT,
                             new ExportRequest(TOPIC, ALL_RECORDS, null, null, false)),
                     new Sample<>(ApiRoutes.STRAYS, new TopicListRequest(TOPIC, FIRST_PAGE)),
+                    new Sample<>(ApiRoutes.DISCARD_SAVED, new TopicRequest(TOPIC)),
                     new Sample<>(
                             ApiRoutes.STRAY_RECORDS,
                             new StrayRecordsRequest(TOPIC, 1, "../" + TOPIC + "-0", null)),
