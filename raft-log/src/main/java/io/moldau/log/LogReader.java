@@ -204,6 +204,15 @@ record LogReader(LogSegments segments, RecentPositions positions) {
         }
     }
 
+    long bytesFrom(long offset) {
+        int first = Math.max(0, segments.floor(offset));
+        long bytes = -positionIn(segments.get(first), offset);
+        for (int i = first; i < segments.count(); i++) {
+            bytes += segments.get(i).sizeBytes();
+        }
+        return bytes;
+    }
+
     /// Returns the end offset of the last batch below `offset`, 0 if there is none, or `offset` if
     /// corruption hides it.
     long previousBatchEnd(long offset) {

@@ -306,6 +306,12 @@ public final class PartitionLog {
         return bounds.sizeBytes();
     }
 
+    /// Returns the size of the batches from the one that contains `offset` to the end.
+    public long bytesFrom(long offset) {
+        long from = Math.max(offset, bounds.startOffset());
+        return from >= bounds.endOffset() ? 0 : reader.bytesFrom(from);
+    }
+
     public int segmentCount() {
         return segments.count();
     }

@@ -150,7 +150,7 @@ public record Links(
     /// so its stored progress would look current.
     public static LinkedTopic forDisplay(
             LinkedTopic topic, int partitions, IntPredicate hasLeader) {
-        var shown = topic.toBuilder().clearProgress();
+        var shown = topic.toBuilder().clearProgress().clearOpened();
         for (int i = 0; i < Math.max(partitions, topic.getProgressCount()); i++) {
             var progress = progressOf(topic, i).toBuilder();
             if (isActive(topic) && i < partitions && !hasLeader.test(i)) {

@@ -1,5 +1,6 @@
 package io.moldau.metadata.link;
 
+import io.moldau.proto.link.Failback;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.Pair;
 import io.moldau.proto.link.PairRole;
@@ -28,6 +29,16 @@ public final class Pairs {
                 || (pair.getOwn().getRole() == PairRole.STANDBY
                         && pair.getPeer().getRole() == PairRole.PRIMARY
                         && pair.getPeer().getEpoch() == pair.getOwn().getEpoch());
+    }
+
+    /// Returns true from the request for a failback until the standby has caught up. Until then, it
+    /// may lack records that it had before.
+    public static boolean isFailingBack(Link link) {
+        var pair = link.getPair();
+        return is(link, PairRole.REJOINING)
+                || (pair.hasFailback()
+                        && pair.getFailback().getEpoch() == pair.getOwn().getEpoch()
+                        && pair.getFailback().getPhase() != Failback.Phase.COMPLETE);
     }
 
     /// Returns true if `peer` is a later state than the one that `pair` knows. Messages can

@@ -6,6 +6,7 @@ import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.EnvelopeClient;
 import io.moldau.env.HostPort;
 import io.moldau.proto.link.DescribeRequest;
+import io.moldau.proto.link.FailbackRequest;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import java.io.IOException;
@@ -102,8 +103,17 @@ final class LinkClient implements AutoCloseable {
         }
         var topicPermission =
                 "%s on the topics of the link; 'moldau acls denials' names the missing permission"
-                        .formatted(request.hasDelete() ? "Delete" : "Read");
+                        .formatted(operationOnTopics(request));
         return client.send(broker, request.build(), LinkResponse.parser(), topicPermission);
+    }
+
+    private static String operationOnTopics(LinkRequest.Builder request) {
+        if (request.hasFailback()) {
+            return request.getFailback().getAction() == FailbackRequest.Action.BEGIN
+                    ? "Delete"
+                    : "Describe";
+        }
+        return request.hasDelete() ? "Delete" : "Read";
     }
 
     @Override

@@ -29,6 +29,7 @@ import picocli.CommandLine.Option;
             SwitchoverCommand.class,
             CutoverCommand.Promote.class,
             CutoverCommand.Reverse.class,
+            FailbackCommand.class,
             LinkCommand.Delete.class
         })
 public final class LinkCommand extends CommandGroup {

@@ -86,7 +86,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
                 || summary.condition() == LinkCondition.PAUSED;
     }
 
-    private static String progressOf(LinkProgress summary) {
+    static String progressOf(LinkProgress summary) {
         if (summary.condition() == LinkCondition.PROMOTED) {
             return "Nothing is copied any more. 'moldau link verify' shows whether the source has records that this cluster lacks.";
         }

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -137,13 +138,19 @@ public final class LinkedLog {
     /// The result is null under the same conditions as [#position()]. May be called from any
     /// thread.
     public CompletableFuture<@Nullable StableRead> readStable(long offset, int maxBytes) {
+        return read(offset, maxBytes, Position::stableOffset);
+    }
+
+    /// Like [#readStable], but up to the offset that `limit` selects.
+    public CompletableFuture<@Nullable StableRead> read(
+            long offset, int maxBytes, ToLongFunction<Position> limit) {
         return CompletableFuture.completedFuture(offset)
                 .thenComposeAsync(from -> prefetch(from, maxBytes), partition.shard())
                 .thenApplyAsync(
                         _ ->
                                 isLeader()
                                         ? partition.query(
-                                                log -> readStable(log, offset, maxBytes), null)
+                                                log -> read(log, offset, maxBytes, limit), null)
                                         : null,
                         partition.shard());
     }
@@ -169,8 +176,10 @@ public final class LinkedLog {
                 : CompletableFuture.completedFuture(false);
     }
 
-    private @Nullable StableRead readStable(PartitionLog log, long offset, int maxBytes) {
+    private @Nullable StableRead read(
+            PartitionLog log, long offset, int maxBytes, ToLongFunction<Position> limit) {
         var position = positionIn(log);
+        long end = limit.applyAsLong(position);
         long from = Math.clamp(offset, position.startOffset(), position.endOffset());
         var remote = partition.tier().remoteAt(log, from);
         if (remote != null) {
@@ -185,7 +194,7 @@ public final class LinkedLog {
                                 var slice =
                                         file.read(
                                                 file.positionOf(from),
-                                                file.positionOf(position.stableOffset()),
+                                                file.positionOf(end),
                                                 maxBytes);
                                 return new StableRead(
                                         position,
@@ -197,13 +206,7 @@ public final class LinkedLog {
                                         chunk.abortedFrom(from));
                             });
         }
-        var read =
-                log.read(
-                        Math.max(from, log.logStartOffset()),
-                        position.stableOffset(),
-                        maxBytes,
-                        true);
-        return new StableRead(
-                position, read, log.transactions().abortedIn(read, position.stableOffset()));
+        var read = log.read(Math.max(from, log.logStartOffset()), end, maxBytes, true);
+        return new StableRead(position, read, log.transactions().abortedIn(read, end));
     }
 }

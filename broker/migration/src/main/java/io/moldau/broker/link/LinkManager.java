@@ -3,6 +3,7 @@ package io.moldau.broker.link;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.copy.LinkWorker;
 import io.moldau.broker.link.copy.LinkedTopicStats;
+import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.peer.PeerMonitor;
 import io.moldau.broker.link.peer.WriteGateRenewer;
 import io.moldau.broker.link.rewind.RewindWorker;
@@ -54,6 +55,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
 
     private final Function<String, LinkContext> contexts;
     private final ReplicaManager replicaManager;
+    private final LogProbes probes;
     private final Supplier<Optional<Role.Controller>> controllerRole;
     private final Map<String, Running> running = new HashMap<>();
     private @Nullable RewindWorker rewinds;
@@ -63,9 +65,11 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     public LinkManager(
             Function<String, LinkContext> contexts,
             ReplicaManager replicaManager,
+            LogProbes probes,
             Supplier<Optional<Role.Controller>> controllerRole) {
         this.contexts = contexts;
         this.replicaManager = replicaManager;
+        this.probes = probes;
         this.controllerRole = controllerRole;
     }
 
@@ -117,7 +121,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     private Running startLink(String name) {
         var context = contexts.apply(name);
         var worker = new LinkWorker(context, replicaManager);
-        var controller = new LinkController(context, controllerRole);
+        var controller = new LinkController(context, probes, controllerRole);
         var monitor = new PeerMonitor(context);
         var renewer = new WriteGateRenewer(context, monitor);
         var threads = Thread.ofPlatform().daemon(true);

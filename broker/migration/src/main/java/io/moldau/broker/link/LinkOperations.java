@@ -61,6 +61,9 @@ record LinkOperations(LinkContext link) {
                     shown.getCutBuilder().clearProducers();
                 }
                 shown.getSettingsBuilder().clearClientConfig();
+                if (shown.getPair().hasFailback()) {
+                    shown.getPairBuilder().getFailbackBuilder().clearPlan();
+                }
                 response.addLinks(shown);
                 for (var linked :
                         request.getWithoutTopics()

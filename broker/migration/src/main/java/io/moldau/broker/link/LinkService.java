@@ -2,6 +2,8 @@ package io.moldau.broker.link;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.failback.FailbackOperations;
+import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.link.state.StateService;
 import io.moldau.broker.partition.ReplicaManager;
@@ -20,14 +22,16 @@ public final class LinkService {
     private static final int PEER_REQUESTS_MAX = 512;
 
     private final ReplicaManager replicaManager;
+    private final LogProbes probes;
     private final Semaphore operatorPermits = new Semaphore(REQUESTS_MAX);
     private final Semaphore peerPermits = new Semaphore(PEER_REQUESTS_MAX);
 
     /// Created by the first request of a peer, so that other nodes do not load its classes.
     private @Nullable StateService states;
 
-    public LinkService(ReplicaManager replicaManager) {
+    public LinkService(ReplicaManager replicaManager, LogProbes probes) {
         this.replicaManager = replicaManager;
+        this.probes = probes;
     }
 
     /// @param context that of the link which the request names
@@ -52,7 +56,7 @@ public final class LinkService {
     private LinkResponse run(LinkContext context, LinkRequest request, PeerConnection connection) {
         try {
             if (request.hasPeer()) {
-                new PeerOperations(context, connection, states(), replicaManager)
+                new PeerOperations(context, connection, states(), replicaManager, probes)
                         .beforeBarrier(request.getPeer());
             }
             if (!request.getPeer().getCut().getProbe()) {
@@ -85,8 +89,9 @@ public final class LinkService {
             case REVERSE -> new CutoverOperations(context).reverse(request.getReverse());
             case SWITCHOVER ->
                     new SwitchoverOperations(context).switchOver(request.getSwitchover());
+            case FAILBACK -> new FailbackOperations(context, probes).handle(request.getFailback());
             case PEER ->
-                    new PeerOperations(context, connection, states(), replicaManager)
+                    new PeerOperations(context, connection, states(), replicaManager, probes)
                             .handle(request.getPeer());
             case KIND_NOT_SET ->
                     throw new LinkException("This node does not support the request; upgrade it.");

@@ -3,6 +3,8 @@ package io.moldau.broker.link;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.cut.CutServer;
+import io.moldau.broker.link.failback.LogProbes;
+import io.moldau.broker.link.failback.Origins;
 import io.moldau.broker.link.schema.SchemaOperations;
 import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.link.state.StateService;
@@ -21,7 +23,8 @@ record PeerOperations(
         LinkContext link,
         PeerConnection connection,
         StateService states,
-        ReplicaManager replicaManager) {
+        ReplicaManager replicaManager,
+        LogProbes probes) {
     /// Stops this node's writes if the sender was promoted, even while the quorum is unavailable.
     void beforeBarrier(PeerRequest request) {
         var current = link.link();
@@ -70,6 +73,8 @@ record PeerOperations(
             case SCHEMAS ->
                     PeerResponse.newBuilder()
                             .setSchemas(new SchemaOperations(link).handle(request.getSchemas()));
+            case LIST_ORIGINS -> PeerResponse.newBuilder().setOrigins(Origins.of(link));
+            case PROBE -> PeerResponse.newBuilder().setProbe(probes.probe(request.getProbe()));
             case KIND_NOT_SET -> PeerResponse.newBuilder();
         };
     }

@@ -14,6 +14,7 @@ import io.moldau.proto.backup.TopicRestore;
 import io.moldau.proto.balancer.BalancerChange;
 import io.moldau.proto.balancer.BalancerRequest;
 import io.moldau.proto.balancer.BalancerResponse;
+import io.moldau.proto.link.FailbackRequest;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
@@ -205,6 +206,17 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
                                         .with("acceptedNames", switchover.getAcceptedNamesList()));
             }
             case SAVE_COMPARISON -> link("SaveLinkComparison", name, event -> event);
+            case FAILBACK -> {
+                var action = request.getFailback().getAction();
+                yield action == FailbackRequest.Action.DESCRIBE
+                        ? null
+                        : link(
+                                "FailbackLink",
+                                name,
+                                event ->
+                                        event.validateOnly(
+                                                action == FailbackRequest.Action.DRY_RUN));
+            }
             case PEER -> describe(name, request.getPeer());
             case DESCRIBE, VERIFY, COMPARE, KIND_NOT_SET -> null;
         };
@@ -253,7 +265,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
             case READ_STATE ->
                     request.getReadState().getWithKeys() ? sentKeys(name, request) : null;
             case INSPECT_STATE -> null;
-            case KIND_NOT_SET -> null;
+            case LIST_ORIGINS, PROBE, KIND_NOT_SET -> null;
         };
     }
 

@@ -10,6 +10,7 @@ import io.moldau.broker.link.LinkManager;
 import io.moldau.broker.link.LinkMetrics;
 import io.moldau.broker.link.LinkService;
 import io.moldau.broker.link.common.LinkContext;
+import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.partition.ReplicaManager;
@@ -21,12 +22,14 @@ final class LinkSubsystem implements Subsystem {
     private final NodeContext node;
     private final LinkManager manager;
     private final LinkService service;
+    private final LogProbes probes;
 
     /// The links are inactive until [#start()].
     LinkSubsystem(NodeContext node, ReplicaManager replicaManager, MetadataAccess metadata) {
         this.node = node;
         var quorum = node.quorum();
         var settings = node.settings();
+        this.probes = new LogProbes(replicaManager);
         this.manager =
                 new LinkManager(
                         name ->
@@ -39,8 +42,14 @@ final class LinkSubsystem implements Subsystem {
                                         node.clock(),
                                         node.writeGate()),
                         replicaManager,
+                        probes,
                         quorum::controllerRole);
-        this.service = new LinkService(replicaManager);
+        this.service = new LinkService(replicaManager, probes);
+    }
+
+    @Override
+    public void connect(PeerLink link) {
+        probes.connect(link.server(), link.channels());
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -184,6 +185,15 @@ public final class LinkNode implements AutoCloseable {
     public List<String> read(String topic) {
         return clients.readCommitted().read(new TopicPartition(topic, 0)).stream()
                 .map(record -> record.offset() + "=" + record.value())
+                .toList();
+    }
+
+    /// Returns the values that `strays export` prints.
+    List<String> savedValues(String topic) {
+        return Pattern.compile("\"value\": ?\"([^\"]*)\"")
+                .matcher(run("strays export " + topic))
+                .results()
+                .map(match -> match.group(1))
                 .toList();
     }
 

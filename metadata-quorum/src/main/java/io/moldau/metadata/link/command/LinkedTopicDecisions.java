@@ -21,6 +21,7 @@ import io.moldau.proto.link.FailTopic;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
+import io.moldau.proto.link.OpenedCopy;
 import io.moldau.proto.link.RaiseLeaderEpoch;
 import io.moldau.proto.link.ReportProgress;
 import io.moldau.proto.link.ReportUnwritten;
@@ -181,12 +182,19 @@ final class LinkedTopicDecisions {
     /// Starts the same new leader epoch in all partitions. That fences the copying, and separates
     /// the copied records from later ones.
     static LinkedTopic promote(LinkedTopic topic, ClusterImage image, ImageEdit edit) {
-        return topic.toBuilder()
-                .setState(State.PROMOTED)
-                .setPromotedEpoch(startEpoch(topic, image, edit))
-                .clearFailure()
-                .clearCuts()
-                .build();
+        var promoted =
+                topic.toBuilder()
+                        .setState(State.PROMOTED)
+                        .setPromotedEpoch(startEpoch(topic, image, edit))
+                        .clearFailure()
+                        .clearCuts();
+        if (image.links().pairLink() != null) {
+            promoted.setOpened(
+                    OpenedCopy.newBuilder()
+                            .setLeaderEpoch(promoted.getPromotedEpoch())
+                            .setPartitionCount(localOf(topic, image).partitions().size()));
+        }
+        return promoted.build();
     }
 
     /// Returns the new leader epoch of all partitions.

@@ -56,6 +56,10 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case UNANSWERED -> recordUnanswered();
             case SCHEMAS ->
                     CopiedSchemaDecisions.decide(change.getSchemas(), own().getRole(), image);
+            case ADVANCE_FAILBACK ->
+                    FailbackDecisions.advance(link, change.getAdvanceFailback(), image);
+            case RECORD_COPY_ENDS ->
+                    FailbackDecisions.recordEnds(change.getRecordCopyEnds(), image);
             case KIND_NOT_SET -> invalid(image, "The link command is not supported.");
         };
     }
@@ -198,6 +202,9 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
                 .clearCopiedMs()
                 .clearHandover()
                 .clearLastHandoverId();
+        if (Pairs.mayCopy(link)) {
+            changed.getPairBuilder().setCopiedEpochEnd(own().getEpoch() + 1);
+        }
         return changed;
     }
 

@@ -11,6 +11,7 @@ import io.moldau.proto.link.AdoptTopics;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
+import io.moldau.proto.link.PairRole;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.internals.Topic;
@@ -52,22 +53,25 @@ final class PairTopics {
         for (var topic : image.topics()) {
             if (!Topic.isInternal(topic.name())) {
                 var earlier = before.topic(topic.name());
-                links =
-                        links.with(
-                                LinkedTopic.newBuilder()
-                                        .setName(topic.name())
-                                        .setLink(link.getName())
-                                        .setTopicId(topic.id().toString())
-                                        .setSourceTopicId(
-                                                earlier == null ? "" : earlier.getSourceTopicId())
-                                        .putAllDefaultOverrides(
-                                                earlier == null
-                                                        ? Map.of()
-                                                        : earlier.getDefaultOverridesMap())
-                                        .setState(State.COPYING)
-                                        .putAllCuts(
-                                                CutDecisions.atLogEnds(topic.partitions().size()))
-                                        .build());
+                var copy =
+                        LinkedTopic.newBuilder()
+                                .setName(topic.name())
+                                .setLink(link.getName())
+                                .setTopicId(topic.id().toString())
+                                .setSourceTopicId(earlier == null ? "" : earlier.getSourceTopicId())
+                                .putAllDefaultOverrides(
+                                        earlier == null
+                                                ? Map.of()
+                                                : earlier.getDefaultOverridesMap())
+                                .setState(State.COPYING)
+                                .putAllCuts(CutDecisions.atLogEnds(topic.partitions().size()));
+                if (earlier != null
+                        && earlier.getState() == State.PROMOTED
+                        && earlier.hasOpened()
+                        && link.getPair().getOwn().getRole() == PairRole.REJOINING) {
+                    copy.setOpened(earlier.getOpened());
+                }
+                links = links.with(copy.build());
             }
         }
         return put(links, TransactionalIds.forget(image));

@@ -3,13 +3,16 @@ package io.moldau.broker.api.authz;
 import static org.apache.kafka.common.acl.AclOperation.ALTER;
 import static org.apache.kafka.common.acl.AclOperation.CREATE;
 import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.READ;
 
 import io.moldau.broker.acl.Resource;
 import io.moldau.broker.api.EnvelopePayload;
+import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.backup.TopicRestore;
+import io.moldau.proto.link.FailbackRequest;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PeerRequest;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -120,6 +124,15 @@ final class EnvelopeAuthorization {
                                                     Links.isCopy(topic)
                                                             || topic.getState()
                                                                     == LinkedTopic.State.RETURNED));
+            case FAILBACK ->
+                    context.authorizeTopics(
+                            request.getFailback().getAction() == FailbackRequest.Action.BEGIN
+                                    ? DELETE
+                                    : DESCRIBE,
+                            context.image().topics().stream()
+                                    .map(TopicImage::name)
+                                    .filter(name -> !Topic.isInternal(name))
+                                    .toList());
             case DESCRIBE,
                     CREATE,
                     PEER,

@@ -5,11 +5,14 @@ import static io.moldau.broker.text.NameLists.summary;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.metadata.MetadataCommand.CreatePartitions;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
+import io.moldau.metadata.MetadataCommand.TrashTopic;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
 import io.moldau.proto.link.CreateLinkedTopic;
 import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.LinkedTopic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +24,26 @@ import org.jspecify.annotations.NullMarked;
 /// Creates the copies of a link's topics, and adds their partitions. The methods block.
 @NullMarked
 public final class CopiedTopics {
+    /// How long a deleted topic is kept if the cluster has no trash. The deletion may be the
+    /// mistake for which the standby exists.
+    private static final Duration TRASH_RETENTION = Duration.ofDays(1);
+
     private final LinkContext link;
     private final ReplicaLoadCounter load = new ReplicaLoadCounter();
 
     public CopiedTopics(LinkContext link) {
         this.link = link;
+    }
+
+    /// Returns the command that moves a copy to the trash.
+    public TrashTopic trash(LinkedTopic copy) {
+        long configuredMs = link.settings().get().getLong(LogSettings.TOPIC_TRASH_RETENTION_MS);
+        long retentionMs = configuredMs > 0 ? configuredMs : TRASH_RETENTION.toMillis();
+        long nowMs = link.clock().wallMs();
+        return new TrashTopic(
+                Uuid.fromString(copy.getTopicId()),
+                nowMs,
+                nowMs + Math.min(retentionMs, Long.MAX_VALUE - nowMs));
     }
 
     /// Returns the replication factor for the copy of a topic that has `original` replicas.

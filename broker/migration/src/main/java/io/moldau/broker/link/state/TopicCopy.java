@@ -1,7 +1,6 @@
 package io.moldau.broker.link.state;
 
 import io.moldau.broker.config.TieredTopicRules;
-import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.link.common.CopiedTopics;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -9,16 +8,13 @@ import io.moldau.broker.link.source.TopicConfigs;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
-import io.moldau.metadata.MetadataCommand.TrashTopic;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.AdoptTopics;
 import io.moldau.proto.link.CopiedState;
 import io.moldau.proto.link.Link;
-import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.StateRecord;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,10 +31,6 @@ import org.jspecify.annotations.NullMarked;
 /// One pass that makes the standby's topics those of the primary.
 @NullMarked
 final class TopicCopy {
-    /// How long a deleted topic is kept if the cluster has no trash. The deletion may be the
-    /// mistake for which the standby exists.
-    private static final Duration TRASH_RETENTION = Duration.ofDays(1);
-
     private static final int TOPICS_PER_COMMAND = 200;
 
     private final LinkContext link;
@@ -75,7 +67,7 @@ final class TopicCopy {
                     adopted.put(copy.getTopicId(), original.getTopicId());
                 }
             } else if (sourceId.isEmpty() || primary.deletedTopicIds().contains(sourceId)) {
-                deletions.add(trash(copy));
+                deletions.add(topics.trash(copy));
             } else if (Links.isActive(copy)) {
                 link.fail(
                         copy,
@@ -91,16 +83,6 @@ final class TopicCopy {
         for (var deletion : deletions.stream().map(link::submit).toList()) {
             LinkContext.await(deletion);
         }
-    }
-
-    private TrashTopic trash(LinkedTopic copy) {
-        long configuredMs = link.settings().get().getLong(LogSettings.TOPIC_TRASH_RETENTION_MS);
-        long retentionMs = configuredMs > 0 ? configuredMs : TRASH_RETENTION.toMillis();
-        long nowMs = link.clock().wallMs();
-        return new TrashTopic(
-                Uuid.fromString(copy.getTopicId()),
-                nowMs,
-                nowMs + Math.min(retentionMs, Long.MAX_VALUE - nowMs));
     }
 
     /// @param hasAcls false if this cluster lacks ACLs of the primary, without which a new copy

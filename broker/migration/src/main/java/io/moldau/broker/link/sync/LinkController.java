@@ -5,6 +5,8 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.cut.CutCopier;
+import io.moldau.broker.link.failback.FailbackRun;
+import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.switchover.HandoverOperations;
 import io.moldau.env.Tasks;
@@ -44,12 +46,14 @@ public final class LinkController implements Runnable {
     private final LinkContext node;
 
     private final Supplier<Optional<Role.Controller>> controllerRole;
+    private final LogProbes probes;
     private final Signal signal = new Signal();
 
     /// The role in which `link` submits its commands.
     private Role role = Role.NONE;
 
     private LinkContext link;
+    private FailbackRun failback;
     private TopicSync topicSync;
     private StateSync stateSync;
     private volatile @Nullable SourceCluster source;
@@ -64,9 +68,14 @@ public final class LinkController implements Runnable {
     private long nextWaitingReportMs;
     private boolean isFenceRemovalPending;
 
-    public LinkController(LinkContext link, Supplier<Optional<Role.Controller>> controllerRole) {
+    public LinkController(
+            LinkContext link,
+            LogProbes probes,
+            Supplier<Optional<Role.Controller>> controllerRole) {
         this.node = link;
         this.link = link;
+        this.probes = probes;
+        this.failback = new FailbackRun(link, probes, CatchUp::await);
         this.controllerRole = controllerRole;
         this.topicSync = new TopicSync(link);
         this.stateSync = new StateSync(link, topicSync);
@@ -106,6 +115,7 @@ public final class LinkController implements Runnable {
         if (!current.equals(role)) {
             role = current;
             link = node.as(current);
+            failback = new FailbackRun(link, probes, CatchUp::await);
             cuts = null;
             topicSync = new TopicSync(link);
             stateSync = new StateSync(link, topicSync);
@@ -124,6 +134,12 @@ public final class LinkController implements Runnable {
         pending.getNodeIdsList().stream()
                 .filter(id -> link.image().node(id) == null)
                 .forEach(this::abandonWrite);
+        if (FailbackRun.isRejoining(current)) {
+            failback.rejoin(current, () -> connect(current).peer())
+                    .ifPresent(report -> report(current, report));
+            return;
+        }
+        failback.maintain(current);
         if (Pairs.is(current, PairRole.PROMOTING)) {
             continuePromotion(current);
             return;

@@ -358,6 +358,7 @@ class DeposedControllerTest {
         controller.set(
                 new LinkController(
                         node,
+                        null, // Only a pair probes logs.
                         () -> {
                             if (roles.isEmpty()) {
                                 controller.get().stop();
