@@ -24,6 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -177,6 +178,9 @@ abstract class TrimCommand extends AdminCommand {
     }
 
     private void onNotConfirmed(TopicPartition partition, ApiException failure) {
+        if (failed.isEmpty() && failure.is(Errors.POLICY_VIOLATION)) {
+            client().pairRefusal().ifPresent(refusal -> printNotice("moldau: " + refusal));
+        }
         failed.add(partition);
         printNotice(
                 "moldau: The deletion from %s was not confirmed: %s"

@@ -18,13 +18,14 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The connection options shared by all commands that act as a Kafka client.
 public final class ClientOptions {
-    static final String CLIENT_ID = "moldau-cli";
+    public static final String CLIENT_ID = "moldau-cli";
 
     /// The option that selects a profile, which supplies defaults for the other options.
     public static final String PROFILE = "--profile";
@@ -144,10 +145,26 @@ public final class ClientOptions {
         }
         return NodeDiagnosis.of(addresses())
                 .or(() -> lastProperties().flatMap(NodeDiagnosis::ofFeatureLevel))
+                .or(this::pairRefusal)
                 .<Exception>map(reason ->
                         CliException.failure(
                                 CliErrors.toCliException(failure).getMessage() + " " + reason))
                 .orElse(failure);
+    }
+
+    /// Replaces Kafka's text for POLICY_VIOLATION, which is all that several responses can say, if
+    /// the reason is the cluster's role in its pair.
+    Exception withPairRefusal(Exception failure) {
+        var message = String.valueOf(CliErrors.unwrap(failure).getMessage());
+        return message.contains(Errors.POLICY_VIOLATION.message())
+                ? pairRefusal().<Exception>map(CliException::failure).orElse(failure)
+                : failure;
+    }
+
+    /// Asks a bootstrap server, and returns the explanation if its cluster accepts no writes
+    /// because it is not the primary of its pair. Any thread may call this after [#properties].
+    public Optional<String> pairRefusal() {
+        return lastProperties().flatMap(NodeDiagnosis::ofPairRole);
     }
 
     private List<InetSocketAddress> addresses() {

@@ -27,8 +27,12 @@ public abstract class MoldauCommand implements Callable<Integer> {
     public final Integer call() throws Exception {
         for (var mixin : spec.mixins().values()) {
             if (mixin.userObject() instanceof ClientOptions client) {
-                return QuorumWatch.during(
-                        session(), client, this instanceof QuorumWatch.ShowsLeaders, this::run);
+                try {
+                    return QuorumWatch.during(
+                            session(), client, this instanceof QuorumWatch.ShowsLeaders, this::run);
+                } catch (Exception failure) {
+                    throw client.withPairRefusal(failure);
+                }
             }
         }
         return run();

@@ -1,6 +1,8 @@
 package io.moldau.cli.common;
 
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.client.StandbyAccess;
+import io.moldau.cli.text.Table;
 import io.moldau.env.Environment;
 import io.moldau.env.HostPort;
 import io.moldau.env.HttpUrl;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.jspecify.annotations.Nullable;
 
 /// Asks a node's admin endpoint why the node does not serve a request. A node that waits for the
@@ -42,22 +45,44 @@ final class NodeDiagnosis {
     ///
     /// @param settings a copy of the client's settings, which this method changes
     static Optional<String> ofFeatureLevel(Properties settings) {
+        return askListener(settings).flatMap(NodeDiagnosis::ofFeatureLevel);
+    }
+
+    /// Returns the reason if a bootstrap server belongs to a pair and is not its primary.
+    ///
+    /// @param settings as for [#ofFeatureLevel(Properties)]
+    static Optional<String> ofPairRole(Properties settings) {
+        var note =
+                StandbyAccess.isAdministrator(settings.getProperty("client.id", ""))
+                        ? ""
+                        : " To reach this cluster, use a client.id that begins with %s."
+                                .formatted(StandbyAccess.CLIENT_ID_PREFIX);
+        return askListener(settings)
+                .flatMap(StandbyAccess::refusalIn)
+                .map(refusal -> Table.printable(refusal) + note);
+    }
+
+    private static Optional<ApiVersionsResponseData> askListener(Properties settings) {
+        settings.put("client.id", ClientOptions.CLIENT_ID);
         settings.put("request.timeout.ms", LISTENER_TIMEOUT_MS);
         settings.put("socket.connection.setup.timeout.ms", LISTENER_TIMEOUT_MS);
         try (var client = new ClusterClient(settings)) {
-            var versions = client.versionsOf(client.anyBroker());
-            var supported = versions.supportedFeatures().find(FeatureLevel.FEATURE_NAME);
-            // Earlier versions serve clients at any level.
-            return Optional.ofNullable(versions.finalizedFeatures().find(FeatureLevel.FEATURE_NAME))
-                    .filter(_ -> supported != null && supported.maxVersion() > FeatureLevel.MINIMUM)
-                    .filter(level -> level.maxVersionLevel() < FeatureLevel.MINIMUM)
-                    .map(level ->
-                            MinimumLevel.describe(
-                                    level.maxVersionLevel(),
-                                    "Run 'moldau cluster health' for the cause and the remedy."));
+            return Optional.of(client.versionsOf(client.anyBroker()));
         } catch (IOException | KafkaException _) {
             return Optional.empty(); // The caller reports its own failure.
         }
+    }
+
+    private static Optional<String> ofFeatureLevel(ApiVersionsResponseData versions) {
+        var supported = versions.supportedFeatures().find(FeatureLevel.FEATURE_NAME);
+        // Earlier versions serve clients at any level.
+        return Optional.ofNullable(versions.finalizedFeatures().find(FeatureLevel.FEATURE_NAME))
+                .filter(_ -> supported != null && supported.maxVersion() > FeatureLevel.MINIMUM)
+                .filter(level -> level.maxVersionLevel() < FeatureLevel.MINIMUM)
+                .map(level ->
+                        MinimumLevel.describe(
+                                level.maxVersionLevel(),
+                                "Run 'moldau cluster health' for the cause and the remedy."));
     }
 
     /// The default admin port is assumed only beside the default client port. Otherwise it may

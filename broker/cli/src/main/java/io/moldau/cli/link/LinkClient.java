@@ -25,6 +25,8 @@ final class LinkClient implements AutoCloseable {
     LinkClient(ClientOptions options) {
         var properties = options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS));
         bootstrapServers = properties.getProperty("bootstrap.servers");
+        // A standby would disconnect the client ID of an application's settings.
+        properties.put("client.id", ClientOptions.CLIENT_ID);
         client = new EnvelopeClient(properties);
     }
 

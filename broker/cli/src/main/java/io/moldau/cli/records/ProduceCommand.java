@@ -29,7 +29,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -155,6 +157,7 @@ public final class ProduceCommand extends MoldauCommand {
     private ProduceInput source;
     private ListenerRegistry ownRegistry;
     private SubjectProbe probe;
+    private CompletableFuture<Optional<String>> pairRefusal;
     private @Nullable TopicValidator validator;
     private ImportRetention retention;
     private InputRecord.Encoders encoders;
@@ -196,6 +199,10 @@ public final class ProduceCommand extends MoldauCommand {
                             commonHeaders,
                             this::printNotice);
             client.checkConnection(properties);
+            pairRefusal =
+                    CompletableFuture.supplyAsync(
+                            client::pairRefusal,
+                            task -> Thread.ofPlatform().daemon().name("role-probe").start(task));
             if (encoders.value().dependsOnTopic()) {
                 var _ = probe.start(); // While the producer is created.
             }
@@ -214,6 +221,7 @@ public final class ProduceCommand extends MoldauCommand {
 
     /// Reports each invalid line, up to a limit.
     private int dryRun(Properties properties) throws Exception {
+        requirePrimary();
         var limits = TopicLimits.of(client, topic, properties);
         if (!limits.mayWrite()) {
             throw CliException.failure(
@@ -271,6 +279,7 @@ public final class ProduceCommand extends MoldauCommand {
 
     private int produce(Properties properties) throws Exception {
         try (var producer = ByteClients.producer(properties)) {
+            requirePrimary();
             encodeCommonKey();
             long total = source.isRepeatable() ? check(producer, properties) : -1;
             try (var in = source.open();
@@ -279,6 +288,14 @@ public final class ProduceCommand extends MoldauCommand {
             }
         }
         return ExitStatus.OK;
+    }
+
+    /// On a standby, the producer would wait for a topic that is never created.
+    private void requirePrimary() {
+        var refusal = pairRefusal.join();
+        if (refusal.isPresent()) {
+            throw CliException.failure(refusal.get() + " No record was sent.");
+        }
     }
 
     private @Nullable TopicValidator newValidator() {

@@ -5,6 +5,7 @@ import io.moldau.metadata.link.Pairs;
 import io.moldau.metadata.link.WriteRefusal;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.Pair;
+import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PairState;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,11 @@ public final class WriteGate {
             return WriteRefusal.fenced(link);
         }
         return isRenewed(pair, clock.wallMs()) ? null : WriteRefusal.askingPeer(link);
+    }
+
+    /// Returns false once this node knows that its cluster is not the primary.
+    public boolean isPrimary(Link link) {
+        return Pairs.is(link, PairRole.PRIMARY) && !isFencedBy(link.getPair(), promotedPeer);
     }
 
     /// Returns false if the node must ask its peer. A role that the cluster has taken just now,

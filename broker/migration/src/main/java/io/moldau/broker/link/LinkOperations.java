@@ -167,6 +167,9 @@ record LinkOperations(LinkContext link) {
         var current = link.requireLink();
         var response = LinkResponse.newBuilder();
         var connection = withoutUnsupported(request.getConnection(), response);
+        if (current.hasPair()) {
+            PairSetup.checkClientId(connection.getClientConfigMap());
+        }
         if (request.getReplaceClientConfig() || !connection.getBootstrapServers().isEmpty()) {
             checkConnection(current, connection, request.getReplaceClientConfig());
         }

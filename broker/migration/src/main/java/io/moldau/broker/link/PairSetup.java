@@ -1,5 +1,6 @@
 package io.moldau.broker.link;
 
+import io.moldau.broker.client.StandbyAccess;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -21,6 +22,7 @@ import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.PeerResponse;
 import io.moldau.proto.link.StateRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
@@ -32,12 +34,23 @@ record PairSetup(LinkContext link) {
     private static final String ALL_TOPICS = ".*";
 
     static void checkSettings(LinkSettings settings) throws LinkException {
+        checkClientId(settings.getClientConfigMap());
         if (!settings.getTopics().equals(ALL_TOPICS)
                 || settings.getSkipAcls()
                 || settings.getSkipQuotas()
                 || settings.getSkipOffsets()) {
             throw new LinkException(
                     "A standby copies everything, so --standby excludes --topics and --skip.");
+        }
+    }
+
+    /// The clusters must reach each other in every role.
+    static void checkClientId(Map<String, String> clientConfig) throws LinkException {
+        var clientId = clientConfig.get("client.id");
+        if (clientId != null && !StandbyAccess.isAdministrator(clientId)) {
+            throw new LinkException(
+                    "The client.id of a pair must begin with %s, because a standby disconnects applications. Change or remove the setting."
+                            .formatted(StandbyAccess.CLIENT_ID_PREFIX));
         }
     }
 
@@ -48,6 +61,7 @@ record PairSetup(LinkContext link) {
     List<String> create(
             CreateLink.Builder create, LinkSettings standby, Set<String> readable, boolean isDryRun)
             throws LinkException {
+        checkClientId(standby.getClientConfigMap());
         var existing = link.link();
         var known = existing == null ? Pair.getDefaultInstance() : existing.getPair();
         link.validate(LinkChange.newBuilder().setCreate(create.setPair(known)));

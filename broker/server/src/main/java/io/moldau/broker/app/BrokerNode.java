@@ -241,7 +241,8 @@ public final class BrokerNode implements AutoCloseable {
                         access,
                         audit,
                         coordinators.groups(),
-                        node.metadataMemory());
+                        node.metadataMemory(),
+                        node.writeGate());
         var report = SettingsReport.send(node, membership);
         commitClusterDefaults(node);
         report.await();

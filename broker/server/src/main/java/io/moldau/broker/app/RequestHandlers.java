@@ -2,6 +2,7 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.api.EnvelopeHandler;
 import io.moldau.broker.api.HandlerDependencies;
+import io.moldau.broker.api.PairHandler;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.api.cluster.ClusterHandlers;
@@ -10,6 +11,7 @@ import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.limits.MetadataMemory;
 import io.moldau.broker.limits.RequestAdmission;
+import io.moldau.broker.pair.WriteGate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -28,7 +30,8 @@ final class RequestHandlers {
             AuthorizationSetup authorization,
             AuditSubsystem audit,
             GroupCoordinator groups,
-            MetadataMemory memory) {
+            MetadataMemory memory,
+            WriteGate gate) {
         var handlers = new ArrayList<RequestHandler<?, ?>>();
         var envelopeServices = new ArrayList<EnvelopeHandler.Service<?>>();
         for (var subsystem : subsystems) {
@@ -51,7 +54,7 @@ final class RequestHandlers {
                         createTopics,
                         admission::admitTopology));
         handlers.add(ClusterHandlers.apiVersions(shared, handlers));
-        return new RequestRouter(wrapped.get());
+        return new RequestRouter(PairHandler.wrap(wrapped.get(), shared.store()::image, gate));
     }
 
     @SuppressWarnings("unchecked") // The handler of an API key uses that API's message classes.

@@ -32,6 +32,9 @@ import org.awaitility.core.ConditionFactory;
 /// of its topics.
 public final class LinkNode implements AutoCloseable {
 
+    /// The settings of a client that a cluster of a pair serves in every role.
+    static final Map<String, String> ADMINISTRATOR = Map.of("client.id", "moldau-test");
+
     private final InProcessNodes nodes;
     private final int number;
     private final TestClients clients;
@@ -178,12 +181,20 @@ public final class LinkNode implements AutoCloseable {
     }
 
     KafkaConsumer<String, String> consumer(Map<String, String> overrides) {
-        return clients.with(overrides).readCommitted().with("fetch.max.wait.ms", "10").consumer();
+        return clients.with(ADMINISTRATOR)
+                .with(overrides)
+                .readCommitted()
+                .with("fetch.max.wait.ms", "10")
+                .consumer();
     }
 
     /// Returns the committed records as `offset=value`.
     public List<String> read(String topic) {
-        return clients.readCommitted().read(new TopicPartition(topic, 0)).stream()
+        return clients
+                .with(ADMINISTRATOR)
+                .readCommitted()
+                .read(new TopicPartition(topic, 0))
+                .stream()
                 .map(record -> record.offset() + "=" + record.value())
                 .toList();
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.proto.link.PairRole;
+import io.moldau.testing.TestClients;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -43,9 +45,45 @@ class StandbyWritesTest {
                 + primary.address();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "topics create other",
+                "topics delete orders",
+                "topics empty orders --execute",
+                "groups reset-offsets billing --topic orders --to earliest --execute",
+                "produce orders",
+                "produce missing",
+                "produce orders --dry-run",
+                "consume orders --group billing"
+            })
+    void commandNamesTheRoleAndThePrimary(String line) {
+        assertThat(standby.failure(line)).contains(explanation());
+    }
+
     @Test
-    void commandNamesTheRoleAndThePrimary() {
-        assertThat(standby.failure("topics create other")).contains(explanation());
+    void producerOfAnAdministratorGetsTheExplanationAndDoesNotRetry() {
+        try (var producer = standby.producer(LinkNode.ADMINISTRATOR)) {
+            assertThatThrownBy(() -> LinkNode.send(producer, "orders", "b"))
+                    .hasCauseInstanceOf(PolicyViolationException.class)
+                    .hasMessageContaining(explanation());
+        }
+    }
+
+    @Test
+    void consumerWithoutAGroupReadsTheStandby() {
+        assertThat(TestClients.of(standby.address()).readValues("orders", 0)).containsExactly("a");
+    }
+
+    @Test
+    void pairRejectsTheClientIdOfAnApplication(@TempDir Path directory) throws Exception {
+        var file = Files.writeString(directory.resolve("client.properties"), "client.id=billing");
+
+        assertThat(
+                        standby.failure(
+                                "link create dr --standby --from %s --source-config %s"
+                                        .formatted(primary.address(), file)))
+                .contains("must begin with moldau-");
     }
 
     @ParameterizedTest

@@ -203,9 +203,13 @@ final class LinkedTopicDecisions {
     }
 
     static int startEpoch(TopicImage before, ImageEdit edit) {
+        return startEpoch(before, 1, edit);
+    }
+
+    static int startEpoch(TopicImage before, int distance, ImageEdit edit) {
         int epoch =
                 before.partitions().stream().mapToInt(PartitionImage::leaderEpoch).max().orElse(0)
-                        + 1;
+                        + distance;
         var local = new TopicEdit(before);
         for (int i = 0; i < before.partitions().size(); i++) {
             local.set(i, inEpoch(local.get(i), epoch));

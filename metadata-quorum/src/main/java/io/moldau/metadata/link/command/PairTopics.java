@@ -20,6 +20,9 @@ import org.jspecify.annotations.NullMarked;
 /// Changes all topics of a cluster together with its role in a pair.
 @NullMarked
 final class PairTopics {
+    /// Small enough that hundreds of promotions stay in one range of `ForeignEpochs`.
+    private static final int PROMOTION_LEADER_EPOCHS = 100;
+
     private PairTopics() {}
 
     /// Opens the copies for writes.
@@ -29,9 +32,17 @@ final class PairTopics {
     }
 
     /// Starts a new leader epoch, so that no batch that is being copied is appended later.
+    ///
+    /// It is far above the epochs that the former primary may still reach. A consumer that has read
+    /// lost records then finds out (KIP-320), and does not skip the new ones at their offsets.
     static Decision stopCopying(Link.Builder link, ClusterImage image) {
         var edit = new ImageEdit(image);
-        copiesOf(link, image).forEach(topic -> LinkedTopicDecisions.startEpoch(topic, image, edit));
+        copiesOf(link, image)
+                .forEach(topic ->
+                        LinkedTopicDecisions.startEpoch(
+                                LinkedTopicDecisions.localOf(topic, image),
+                                PROMOTION_LEADER_EPOCHS,
+                                edit));
         return done(edit.links(image.links().with(link.build())).build());
     }
 

@@ -132,7 +132,7 @@ public record TrimPlan(
                 failure.is(Errors.POLICY_VIOLATION)
                         ? ApiException.of(
                                 Errors.POLICY_VIOLATION,
-                                "The topic has cleanup.policy=compact, or is a copy that a link fills.")
+                                "The topic has cleanup.policy=compact, or is a copy that a link fills, or the cluster is not the primary of its pair.")
                         : failure);
         results.offline()
                 .forEach(partition -> failures.put(partition, ClusterRequests.noLeader(partition)));
