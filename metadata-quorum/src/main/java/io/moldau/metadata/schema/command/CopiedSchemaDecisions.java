@@ -155,7 +155,7 @@ public final class CopiedSchemaDecisions {
                                         || registry.referrers().get(name).isEmpty());
     }
 
-    static boolean hasTargets(StoredSchema schema, SchemasImage registry) {
+    private static boolean hasTargets(StoredSchema schema, SchemasImage registry) {
         return schema.references().stream()
                 .allMatch(reference -> registry.version(reference.target()) != null);
     }

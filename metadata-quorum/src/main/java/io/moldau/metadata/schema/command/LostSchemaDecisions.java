@@ -13,6 +13,7 @@ import io.moldau.metadata.schema.SubjectImage.Version;
 import io.moldau.proto.link.LostSchemas;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,14 +30,19 @@ public final class LostSchemaDecisions {
     public static boolean wasDeleted(StoredSchema schema, DeletedIds deleted, boolean isFailback) {
         var digest = deleted.digests().get(schema.id());
         return digest != null
-                ? digest.equals(schema.digest())
+                ? isOf(digest, schema)
                 : !isFailback && schema.id() < deleted.forgottenEnd();
     }
 
     /// Returns true if the primary has deleted another schema with this ID.
     public static boolean hadOther(StoredSchema schema, DeletedIds deleted) {
         var digest = deleted.digests().get(schema.id());
-        return digest != null && !digest.equals(schema.digest());
+        return digest != null && !isOf(digest, schema);
+    }
+
+    /// A kept schema whose references got other numbers has only the first half of its digest.
+    private static boolean isOf(UUID digest, StoredSchema schema) {
+        return digest.getMostSignificantBits() == schema.digest().getMostSignificantBits();
     }
 
     static Decision keep(LostSchemas lost, ClusterImage image) {
@@ -54,13 +60,15 @@ public final class LostSchemaDecisions {
     private static Decision keep(LostSchemas.Entry entry, boolean isFailback, ClusterImage image) {
         var registry = image.schemas();
         var schema = StoredSchema.of(entry.getSchema());
-        if (!isValid(entry, schema, registry)) {
+        if (!isValid(entry, schema)) {
             return CopiedSchemaDecisions.invalid(image);
         }
         var existing = registry.schemas().get(schema.key());
         var deleted = registry.deleted(schema.context());
         boolean exists = existing != null && existing.hasTextOf(schema);
-        if (!entry.getIsReferenced() && (exists || wasDeleted(schema, deleted, isFailback))) {
+        if (!hasTargets(entry, schema, registry)
+                || (!entry.getIsReferenced()
+                        && (exists || wasDeleted(schema, deleted, isFailback)))) {
             return Decision.done(image);
         }
         // Only an import into one of the clusters can have given the ID to another schema.
@@ -101,15 +109,26 @@ public final class LostSchemaDecisions {
         return Decision.done(CopiedSchemaDecisions.with(changed, ranges, image));
     }
 
-    private static boolean isValid(
-            LostSchemas.Entry entry, StoredSchema schema, SchemasImage registry) {
+    private static boolean isValid(LostSchemas.Entry entry, StoredSchema schema) {
         return schema.id() >= 0
                 && entry.getSubjectsCount() > 0
                 && entry.getSubjectsList().stream()
                         .allMatch(name ->
                                 !Contexts.isContext(name)
                                         && Contexts.of(name).equals(schema.context()))
-                && CopiedSchemaDecisions.hasTargets(schema, registry);
+                && entry.getReferencedIdsCount() == schema.references().size();
+    }
+
+    /// A client may have deleted or replaced one since the standby has read it.
+    private static boolean hasTargets(
+            LostSchemas.Entry entry, StoredSchema schema, SchemasImage registry) {
+        for (int i = 0; i < entry.getReferencedIdsCount(); i++) {
+            var target = registry.version(schema.references().get(i).target());
+            if (target == null || target.schemaId() != entry.getReferencedIds(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// A GUID depends on the numbers of the referenced versions, not on their schemas, so both

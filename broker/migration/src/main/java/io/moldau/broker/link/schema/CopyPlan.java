@@ -101,7 +101,7 @@ final class CopyPlan {
         }
         var subject = peer.subject(name.subject());
         var version = subject.version(name.version());
-        var schema = version == null ? null : peer.schema(version.key());
+        var schema = version == null ? null : peer.consistentSchema(name.subject(), version);
         if (version == null
                 || schema == null
                 || !schema.references().stream().allMatch(each -> copy(each.target()))) {

@@ -42,9 +42,4 @@ final class Hash {
     long toLong() {
         return ByteBuffer.wrap(digest.digest()).getLong();
     }
-
-    UUID toUuid() {
-        var bytes = ByteBuffer.wrap(digest.digest());
-        return new UUID(bytes.getLong(), bytes.getLong());
-    }
 }

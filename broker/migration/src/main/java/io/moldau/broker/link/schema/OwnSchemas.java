@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /// The schemas that only this cluster has, and that the peer has not deleted. Records and the
@@ -79,10 +80,25 @@ final class OwnSchemas {
                 .filter(each -> {
                     var other = peer.schema(each.key());
                     return isTaken
-                            ? other != null && other.hasTextOf(schema)
+                            ? other != null && decodesLike(other, schema)
                             : each.schemaId() == schema.id();
                 })
                 .min(Comparator.comparing(each -> each.number() != name.version()));
+    }
+
+    private boolean decodesLike(StoredSchema other, StoredSchema own) {
+        boolean isSame =
+                other.hasTextOf(own) && other.references().size() == own.references().size();
+        for (int i = 0; isSame && i < own.references().size(); i++) {
+            var target = other.references().get(i).target();
+            var version = peer.subject(target.subject()).version(target.version());
+            isSame =
+                    version != null
+                            && counterpart(own.references().get(i).target())
+                                    .filter(each -> each.key().equals(version.key()))
+                                    .isPresent();
+        }
+        return isSame;
     }
 
     private StoredSchema schemaOf(SubjectVersion name) {
@@ -135,12 +151,14 @@ final class OwnSchemas {
             boolean isReferenced,
             List<LostSchemas.Entry> entries) {
         var references = new ArrayList<Reference>();
+        var referencedIds = new ArrayList<Integer>();
         for (var reference : schema.references()) {
             var target = reference.target();
             var counterpart = counterpart(target);
             if (counterpart.isPresent()) {
                 var renumbered = new SubjectVersion(target.subject(), counterpart.get().number());
                 references.add(new Reference(reference.name(), reference.subject(), renumbered));
+                referencedIds.add(counterpart.get().schemaId());
             } else if (!isLost(schemaOf(target)) && offeredTargets.add(target)) {
                 offer(schemaOf(target), List.of(target), true, entries);
             }
@@ -159,6 +177,7 @@ final class OwnSchemas {
                                     Objects.requireNonNull(local.version(firstUse(schema)))
                                             .timeMs())
                             .setIsReferenced(isReferenced)
+                            .addAllReferencedIds(referencedIds)
                             .build());
         }
     }
@@ -171,7 +190,7 @@ final class OwnSchemas {
         }
         var hash = new Hash().add(schema.digest());
         references.forEach(each -> hash.add(each.target().version()));
-        var digest = hash.toUuid();
+        var digest = new UUID(schema.digest().getMostSignificantBits(), hash.toLong());
         return new StoredSchema(
                 schema.context(),
                 schema.id(),

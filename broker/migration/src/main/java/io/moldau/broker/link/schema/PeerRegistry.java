@@ -15,6 +15,8 @@ import io.moldau.proto.link.SchemaKey;
 import io.moldau.proto.link.SchemasRequest;
 import io.moldau.proto.link.SchemasResponse;
 import io.moldau.proto.registry.Subject;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -124,7 +126,9 @@ final class PeerRegistry {
             for (int i = 0; i < item.getVersionsCount(); i++) {
                 var key = new SchemaId(Contexts.of(name), item.getVersions(i).getSchemaId());
                 var own = local.schemas().get(key);
-                if (own == null || RegistryItems.fingerprint(own) != item.getFingerprints(i)) {
+                if (own == null
+                        || RegistryItems.fingerprint(own, local::subject)
+                                != item.getFingerprints(i)) {
                     missing.add(key);
                     fetched.put(key, null);
                 }
@@ -159,6 +163,24 @@ final class PeerRegistry {
     /// Returns the schema of one of the peer's versions, or null if it was deleted meanwhile.
     @Nullable StoredSchema schema(SchemaId key) {
         return fetched.containsKey(key) ? fetched.get(key) : local.schemas().get(key);
+    }
+
+    /// Returns the schema of one of the peer's versions, or null if what was read of the schema and
+    /// of its references does not fit together.
+    @Nullable StoredSchema consistentSchema(String subject, SubjectImage.Version version) {
+        var schema = schema(version.key());
+        var item = changed.get(subject);
+        long expected =
+                item == null
+                        ? RegistryItems.fingerprint(local.schemaOf(version), local::subject)
+                        : item.getFingerprints(
+                                Collections.binarySearch(
+                                        subject(subject).versions(),
+                                        version,
+                                        Comparator.comparingInt(SubjectImage.Version::number)));
+        return schema != null && RegistryItems.fingerprint(schema, this::subject) == expected
+                ? schema
+                : null;
     }
 
     /// Returns true if the peer has a schema with this ID that is not the local one.

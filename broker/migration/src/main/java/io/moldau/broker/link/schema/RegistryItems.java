@@ -6,6 +6,7 @@ import io.moldau.metadata.schema.Contexts;
 import io.moldau.metadata.schema.DeletedIds;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
+import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.proto.link.RegistryItem;
 import io.moldau.proto.registry.SchemaContext;
 import io.moldau.proto.registry.Settings;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -66,7 +68,9 @@ record RegistryItems(String pairId, String clusterId, String peerId) {
             item.setSettings(renamed(subject.settings(), Map.of(clusterId, OWN, peerId, PEER)));
         }
         subject.versions()
-                .forEach(each -> item.addFingerprints(fingerprint(registry.schemaOf(each))));
+                .forEach(each ->
+                        item.addFingerprints(
+                                fingerprint(registry.schemaOf(each), registry::subject)));
         if (Contexts.isContext(name) && hasContext(registry, name)) {
             item.setContext(
                     name.isEmpty()
@@ -112,11 +116,18 @@ record RegistryItems(String pairId, String clusterId, String peerId) {
         return new Hash().add(pairId).add(compared.build().toByteArray()).toLong();
     }
 
-    static long fingerprint(StoredSchema schema) {
-        return new Hash()
-                .add(schema.guid())
-                .add(schema.digest())
-                .add(schema.contract().toByteArray())
-                .toLong();
+    /// @param subjects have the versions that the schema refers to
+    static long fingerprint(StoredSchema schema, Function<String, SubjectImage> subjects) {
+        var hash =
+                new Hash()
+                        .add(schema.guid())
+                        .add(schema.digest())
+                        .add(schema.contract().toByteArray());
+        for (var reference : schema.references()) {
+            var target = reference.target();
+            var version = subjects.apply(target.subject()).version(target.version());
+            hash.add(version == null ? -1 : version.schemaId());
+        }
+        return hash.toLong();
     }
 }

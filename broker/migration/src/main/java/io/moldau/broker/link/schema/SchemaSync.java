@@ -72,7 +72,11 @@ public final class SchemaSync {
 
     /// Returns a line for each schema that only this cluster has. Changes nothing.
     public static List<String> lost(LinkContext link, PeerClient peer) throws LinkException {
-        var primary = PeerRegistry.read(link, SchemaPeer.of(link, peer), false);
+        return lost(link, SchemaPeer.of(link, peer));
+    }
+
+    static List<String> lost(LinkContext link, SchemaPeer peer) throws LinkException {
+        var primary = PeerRegistry.read(link, peer, false);
         primary.fetchSchemas();
         return new OwnSchemas(primary, true).describe();
     }
