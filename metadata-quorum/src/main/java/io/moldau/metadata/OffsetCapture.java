@@ -21,6 +21,7 @@ public final class OffsetCapture implements AutoCloseable {
     public record TopicOffsets(String topic, OffsetBlock block) {}
 
     private final OffsetTable table;
+    private final long version;
     private final Map<String, List<OffsetBlock>> history;
     private final Map<Uuid, List<OffsetBlock>> trash;
 
@@ -28,7 +29,8 @@ public final class OffsetCapture implements AutoCloseable {
     /// group had no offsets, or if the reader has taken it.
     private final ConcurrentMap<String, List<TopicOffsets>> serialized = new ConcurrentHashMap<>();
 
-    OffsetCapture(OffsetTable table, Map<Uuid, List<OffsetBlock>> trash) {
+    OffsetCapture(OffsetTable table, Map<Uuid, List<OffsetBlock>> trash, long version) {
+        this.version = version;
         this.trash = Map.copyOf(trash);
         this.table = table;
         this.history = table.history().copy();
@@ -57,6 +59,11 @@ public final class OffsetCapture implements AutoCloseable {
         var groups = new TreeSet<>(table.withExpired().groups());
         groups.addAll(serialized.keySet());
         return groups;
+    }
+
+    /// Returns a number that changes with the offsets. It is comparable only within one process.
+    public long version() {
+        return version;
     }
 
     /// Returns a hash of a group's captured offsets without serializing them. It is empty if the

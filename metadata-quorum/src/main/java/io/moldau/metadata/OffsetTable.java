@@ -43,11 +43,14 @@ public final class OffsetTable implements CommittedOffsets {
     private final OffsetHistory history = new OffsetHistory();
     private final List<OffsetCapture> captures = new CopyOnWriteArrayList<>();
 
+    /// Not replicated; see [OffsetCapture#version()].
+    private long changes;
+
     /// Captures the current content without copying the offsets. Must be called by the thread that
     /// applies commands.
     public OffsetCapture capture() {
 
-        var started = new OffsetCapture(this, trash);
+        var started = new OffsetCapture(this, trash, changes);
         captures.add(started);
         return started;
     }
@@ -57,6 +60,7 @@ public final class OffsetTable implements CommittedOffsets {
     }
 
     private void beforeChange(String group) {
+        changes++;
         if (!captures.isEmpty()) {
             captures.forEach(active -> active.preserve(group));
         }

@@ -173,6 +173,22 @@ public final class OffsetsBeyondLog {
                 id.partition(), offset, pending.leaderEpoch(), pending.metadata());
     }
 
+    /// Lowers the positions in a partition of a cluster that has no open transactions.
+    static ClusterImage lowerTo(
+            long endOffset, PartitionId id, OffsetTable table, ClusterImage image) {
+        var name = Objects.requireNonNull(image.topicName(id.topicId()));
+        for (var offsets : table.offsetsFor(name)) {
+            var committed = offsets.get(id.partition());
+            if (committed != null && committed.offset() > endOffset) {
+                var rows = CommittedOffsetRows.of(id.partition(), committed.withOffset(endOffset));
+                table.restore(offsets.group(), name, id.topicId(), rows);
+            }
+        }
+        var edit = new ImageEdit(image);
+        new OffsetsBeyondLog(Map.of()).lowerShared(id, endOffset, edit);
+        return edit.build();
+    }
+
     private void lowerShared(PartitionId id, long endOffset, ImageEdit edit) {
         long stateEpoch = edit.shareGroups().lastStateEpoch() + 1;
         for (var group : edit.shareGroups().withTopic(id.topicId())) {

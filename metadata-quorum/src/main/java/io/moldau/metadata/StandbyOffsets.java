@@ -1,5 +1,6 @@
 package io.moldau.metadata;
 
+import io.moldau.metadata.link.Cuts;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CutPart;
 import io.moldau.proto.link.Link;
@@ -15,12 +16,13 @@ import org.jspecify.annotations.Nullable;
 public final class StandbyOffsets {
     private StandbyOffsets() {}
 
-    /// Applies an accepted command, which has changed the image `before` to `after`.
-    public static void apply(
+    /// Applies an accepted command, which has changed the image `before` to `after`. Returns the
+    /// image with the share partitions that had to be lowered.
+    public static ClusterImage apply(
             LinkChange change, ClusterImage before, ClusterImage after, OffsetTable table) {
         var link = before.links().link(change.getLink());
         if (link == null || !link.hasPair()) {
-            return;
+            return after;
         }
         if (change.getStoreCut().hasCut()) {
             if (change.getStoreCut().getIndex() > 0) {
@@ -30,6 +32,38 @@ public final class StandbyOffsets {
         } else if (!isPrimary(link) && isPrimary(after.links().link(change.getLink()))) {
             renew(change.getPair().getTimeMs(), table);
         }
+        var image = after;
+        if (change.hasRaiseLeaderEpoch()) {
+            var raise = change.getRaiseLeaderEpoch();
+            image = lowerOwn(raise.getTopicId(), raise.getPartition(), before, image, table);
+        }
+        for (var entry : change.getReportPromotion().getEntriesList()) {
+            image = lowerOwn(entry.getTopicId(), entry.getPartition(), before, image, table);
+        }
+        return image;
+    }
+
+    /// Limits the positions of a former primary to its own records, when their end is first known.
+    /// A failback may have removed some, and a promotion before the next cut would skip others.
+    private static ClusterImage lowerOwn(
+            String topicId,
+            int partition,
+            ClusterImage before,
+            ClusterImage after,
+            OffsetTable table) {
+        var id = new PartitionId(Uuid.fromString(topicId), partition);
+        var name = before.topicName(id.topicId());
+        var earlier = name == null ? null : before.links().topic(name);
+        var topic = name == null ? null : after.links().topic(name);
+        if (earlier == null || topic == null || !Cuts.isAtLogEnd(earlier, partition)) {
+            return after;
+        }
+        var promotion = topic.getPartitionPromotionsMap().get(partition);
+        long end =
+                promotion == null
+                        ? Cuts.of(topic, partition).getOffset()
+                        : promotion.getFromOffset();
+        return end < 0 ? after : OffsetsBeyondLog.lowerTo(end, id, table, after);
     }
 
     private static boolean isPrimary(@Nullable Link link) {

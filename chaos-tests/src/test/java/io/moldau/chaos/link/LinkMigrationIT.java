@@ -9,7 +9,6 @@ import io.moldau.chaos.run.ClusterProcess;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.Tier;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -230,22 +229,7 @@ class LinkMigrationIT {
 
     private void startStreams(LinkedCluster cluster) throws IOException {
         current = cluster;
-        var command = new ArrayList<>(AcceptanceSupport.java("256m"));
-        command.addAll(
-                List.of(
-                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn",
-                        "-cp",
-                        AcceptanceSupport.classPath(
-                                RegroupingStreamsApp.class,
-                                AcceptanceSupport.client("kafka-streams-4.4.0")),
-                        RegroupingStreamsApp.class.getName(),
-                        cluster.bootstrap(),
-                        home.resolve("state").toString()));
-        streams =
-                new ProcessBuilder(command)
-                        .redirectErrorStream(true)
-                        .redirectOutput(Redirect.appendTo(home.resolve("streams.log").toFile()))
-                        .start();
+        streams = RegroupingStreamsProcess.start(cluster, home);
     }
 
     /// Checks that the cluster has every acknowledged record once at its offset, and that the

@@ -22,6 +22,7 @@ import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.TransactionImage;
 import io.moldau.metadata.TransactionImage.LastOperation;
 import io.moldau.metadata.TransactionImage.OperationType;
+import io.moldau.metadata.link.Cuts;
 import java.util.HashMap;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -58,11 +59,19 @@ public final class TransactionDecisions {
         var id = command.transactionalId();
         var transactions = image.transactions();
         var existing = transactions.get(id);
-        if (existing == null) {
-            var first = new ProducerEpoch(image.parts().nextProducerId(), (short) 0);
-            return assignProducer(command, first, null, image);
-        }
         var requested = command.currentProducer();
+        if (existing == null) {
+            long nextId = image.parts().nextProducerId();
+            if (requested != null
+                    && Cuts.precedesPromotion(image.links(), requested.producerId(), nextId)) {
+                return rejected(
+                        image,
+                        Errors.PRODUCER_FENCED,
+                        "The producer of %s began before this cluster was promoted by force. Create a new producer."
+                                .formatted(id));
+            }
+            return assignProducer(command, new ProducerEpoch(nextId, (short) 0), null, image);
+        }
         if (requested != null && !requested.equals(existing.producer())) {
             return isRetry(existing, requested)
                     ? accepted(image, new Outcome.ProducerEpochAssigned(existing.producer()))

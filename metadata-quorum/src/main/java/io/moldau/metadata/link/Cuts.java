@@ -4,6 +4,7 @@ import io.moldau.proto.link.Cut;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PartitionCut;
+import io.moldau.proto.link.PartitionPromotion;
 import io.moldau.proto.link.ProducerMark;
 import java.util.HashMap;
 import java.util.function.Predicate;
@@ -54,6 +55,26 @@ public final class Cuts {
         return topic == null || link == null || !link.hasCut() || isAtLogEnd(topic, partition)
                 ? null
                 : of(topic, partition);
+    }
+
+    public static boolean needsRewind(PartitionPromotion plan) {
+        return plan.getFromOffset() < plan.getToOffset();
+    }
+
+    /// Returns true if the leader has done its part of a forced promotion.
+    public static boolean isPromoted(LinkedTopic topic, int partition) {
+        var promotion = topic.getPartitionPromotionsMap().get(partition);
+        return promotion != null && promotion.getDone();
+    }
+
+    /// Returns true if a producer with an unknown transactional ID may be from before a forced
+    /// promotion, which has removed the IDs. The former primary may have fenced it.
+    public static boolean precedesPromotion(Links links, long producerId, long nextProducerId) {
+        var link = links.pairLink();
+        return link != null
+                && link.hasPromotion()
+                && (producerId < link.getPromotion().getFirstProducerId()
+                        || producerId >= nextProducerId);
     }
 
     /// Returns a test of whether the cut includes the transaction of a commit marker. It is valid

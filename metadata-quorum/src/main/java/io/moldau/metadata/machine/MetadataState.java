@@ -48,13 +48,14 @@ public final class MetadataState {
             throw new FeatureLevelException(decision.image().featureLevel());
         }
         offsets.apply(normalized, before);
-        if (normalized instanceof MetadataCommand.ChangeLink(var change)) {
-            StandbyOffsets.apply(change, before, decision.image(), offsets);
-        }
-        var lowered = OffsetsBeyondLog.lower(offsets, before, decision.image());
+        var after =
+                normalized instanceof MetadataCommand.ChangeLink(var change)
+                        ? StandbyOffsets.apply(change, before, decision.image(), offsets)
+                        : decision.image();
+        var lowered = OffsetsBeyondLog.lower(offsets, before, after);
         image =
                 lowered == null
-                        ? decision.image()
+                        ? after
                         : ComparisonDecisions.withLosses(lowered.losses(), lowered.image());
         return decision.outcome();
     }

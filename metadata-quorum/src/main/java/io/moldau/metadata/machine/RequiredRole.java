@@ -128,7 +128,8 @@ public enum RequiredRole {
             case REQUEST_CUT -> NONE;
             case FAIL_TOPIC -> LINK_CONTROLLER_OR_LEADER;
             case REPORT_UNWRITTEN -> PARTITION_LEADER;
-            case RAISE_LEADER_EPOCH, REPORT_PROGRESS, REPORT_REWINDS, PAIR -> OWN_EPOCH;
+            case RAISE_LEADER_EPOCH, REPORT_PROMOTION, REPORT_PROGRESS, REPORT_REWINDS, PAIR ->
+                    OWN_EPOCH;
             case CREATE,
                     ALTER,
                     DELETE,

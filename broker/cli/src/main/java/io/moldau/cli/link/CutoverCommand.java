@@ -162,7 +162,7 @@ abstract class CutoverCommand extends NamedLinkCommand {
         @Option(
                 names = "--force",
                 description =
-                        "open the topics at once, without the source, which stays open; records may be missing")
+                        "open the topics at once, without the source, which stays open; records may be missing. A standby returns to its last complete copy, so that each transaction is whole or absent, and fences its primary; with --accept transactions, it keeps all records instead")
         private boolean force;
 
         @Override
@@ -190,6 +190,15 @@ abstract class CutoverCommand extends NamedLinkCommand {
                             .setIdleMs((long) (idleSeconds * 1000))
                             .setTimeoutMs(timeoutMs());
             var begun = cluster.send(request().setPromote(promote));
+            if (cluster.describe(name(), false).getLinks(0).hasPair()) {
+                var promotion = PairPromotion.await(cluster, name(), timeoutMs(), session());
+                if (asJson()) {
+                    printJson(promotion.toJson());
+                } else {
+                    promotion.print(session());
+                }
+                return;
+            }
             var result = force ? forcedResult(begun) : await(cluster, begun);
             // The cutover includes the topics that the source has created meanwhile.
             var topics = new TreeSet<>(promoted(cluster));

@@ -7,10 +7,12 @@ import io.moldau.log.AppendResult;
 import io.moldau.log.EpochEnd;
 import io.moldau.log.LogRead;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.batch.TxnEndMarker;
 import io.moldau.log.segment.AbortedTransaction;
 import io.moldau.proto.tiering.TieredLog;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
@@ -111,6 +113,36 @@ public final class LinkedLog {
         } catch (RuntimeException e) {
             logHandle.handleAppendFailure(e);
             return LeaderAppender.storageFailure("the write to disk failed: " + e.getMessage());
+        }
+    }
+
+    /// Ends the transactions that are open in a copy. The caller finds the result in [#position()].
+    ///
+    /// @param commits the markers by producer ID; the other transactions are aborted
+    public void endTransactions(Map<Long, TxnEndMarker> commits) {
+        if (position() == null) {
+            return;
+        }
+        var logHandle = replica.logHandle();
+        try {
+            var transactions = logHandle.log().transactions();
+            var _ = transactions.firstOpenOffset(); // Loads the producer state.
+            for (var open : transactions.open()) {
+                long id = open.producerId();
+                var commit = commits.get(id);
+                var _ =
+                        replica.appendMarker(
+                                new TxnEndMarker(
+                                        id,
+                                        commit == null
+                                                ? open.producerEpoch()
+                                                : commit.producerEpoch(),
+                                        Math.max(0, transactions.coordinatorEpochOf(id)),
+                                        commit != null,
+                                        commit == null ? 0 : commit.decidedMs()));
+            }
+        } catch (RuntimeException e) {
+            logHandle.handleAppendFailure(e);
         }
     }
 

@@ -6,6 +6,7 @@ import io.moldau.broker.link.copy.LinkedTopicStats;
 import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.peer.PeerMonitor;
 import io.moldau.broker.link.peer.WriteGateRenewer;
+import io.moldau.broker.link.promote.PartitionPromoter;
 import io.moldau.broker.link.rewind.RewindWorker;
 import io.moldau.broker.link.sync.LinkController;
 import io.moldau.broker.partition.ReplicaManager;
@@ -120,7 +121,12 @@ public final class LinkManager implements ImageListener, AutoCloseable {
 
     private Running startLink(String name) {
         var context = contexts.apply(name);
-        var worker = new LinkWorker(context, replicaManager);
+        var worker =
+                new LinkWorker(
+                        context,
+                        replicaManager,
+                        (image, current) ->
+                                PartitionPromoter.run(context, replicaManager, image, current));
         var controller = new LinkController(context, probes, controllerRole);
         var monitor = new PeerMonitor(context);
         var renewer = new WriteGateRenewer(context, monitor);

@@ -2,12 +2,14 @@ package io.moldau.broker.link;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.metadata.link.Cuts;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PromoteRequest;
+import io.moldau.proto.link.Subject;
 import org.jspecify.annotations.NullMarked;
 
 /// Begins the forced promotion of a pair's cluster. The controller completes it.
@@ -19,12 +21,23 @@ record PromotionOperations(LinkContext link) {
                     "The clusters of a pair change their roles only for all topics. Run 'moldau link switchover %1$s', or 'moldau link promote %1$s --force' if the primary is lost."
                             .formatted(link.name()));
         }
-        if (!Pairs.is(current, PairRole.PRIMARY) && !Pairs.is(current, PairRole.PROMOTING)) {
-            link.apply(
-                    current,
-                    PairChange.newBuilder()
-                            .setBeginPromotion(PairChange.Step.getDefaultInstance()));
+        boolean keepsRecords = request.getAcceptedList().contains(Subject.TRANSACTIONS);
+        boolean hasBegun =
+                Pairs.is(current, PairRole.PROMOTING)
+                        && (!keepsRecords || current.getPromotion().getKeepsRecords());
+        if (Pairs.is(current, PairRole.PRIMARY) || hasBegun) {
+            return LinkResponse.newBuilder();
         }
+        if (!keepsRecords && !current.getPromoted() && !Cuts.isComplete(current)) {
+            throw new LinkException(
+                    "This cluster has not had a complete copy of the primary yet, so it may have parts of transactions and lack the offsets of groups. If the primary is running, wait with 'moldau link status %s --wait'. To promote it as it is, add --accept transactions."
+                            .formatted(link.name()));
+        }
+        link.apply(
+                current,
+                PairChange.newBuilder()
+                        .setBeginPromotion(PairChange.Step.getDefaultInstance())
+                        .setKeepsRecords(keepsRecords));
         return LinkResponse.newBuilder();
     }
 }

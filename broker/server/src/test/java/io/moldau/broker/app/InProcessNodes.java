@@ -9,6 +9,7 @@ import io.moldau.env.FreePorts;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.UserImage;
+import io.moldau.quorum.MetadataQuorum;
 import io.moldau.testing.TestClients;
 import io.moldau.testing.TestShards;
 import java.io.IOException;
@@ -192,6 +193,10 @@ public final class InProcessNodes implements AutoCloseable {
     /// Returns the node of the most recent start, even if it has stopped.
     public BrokerNode node(int number) {
         return nodes.get(number);
+    }
+
+    public MetadataQuorum quorum(int number) {
+        return node(number).quorum();
     }
 
     /// Returns the address of the first listener of the first running node.

@@ -11,6 +11,7 @@ import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.PairRole;
+import io.moldau.quorum.MetadataQuorum;
 import io.moldau.testing.TestClients;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -127,6 +128,10 @@ public final class LinkNode implements AutoCloseable {
     /// The node must have `schema.registry.listen`.
     RegistryTestClient registry() {
         return RegistryTestClient.of(nodes.node(number));
+    }
+
+    MetadataQuorum quorum() {
+        return nodes.quorum(number);
     }
 
     ClusterImage image() {

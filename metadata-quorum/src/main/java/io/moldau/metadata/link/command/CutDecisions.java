@@ -104,7 +104,7 @@ final class CutDecisions {
     /// Sets the cut of a former primary. One that has handed over has no open transaction, so its
     /// whole state is a cut. One that rejoins has none.
     static Link.Builder afterDemotion(Link.Builder link) {
-        withoutCut(link);
+        withoutCut(link).clearPromotion();
         if (link.getPair().getOwn().getRole() == PairRole.STANDBY) {
             link.getCutBuilder().setTimeMs(link.getPair().getSinceMs());
         }

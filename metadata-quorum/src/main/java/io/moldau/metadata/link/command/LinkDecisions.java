@@ -96,6 +96,8 @@ public final class LinkDecisions {
                             image);
             case STORE_CUT -> CutDecisions.store(link, change.getStoreCut(), image);
             case CUT_PROBLEM -> put(link.toBuilder().setCutProblem(change.getCutProblem()), image);
+            case REPORT_PROMOTION ->
+                    PromotionDecisions.report(link, change.getReportPromotion(), image);
             case REQUEST_CUT -> CutDecisions.request(link, image);
             case PAIR -> new PairDecisions(link, change.getPair(), image).decide();
             case CREATE, REPORT_REWINDS, KIND_NOT_SET ->

@@ -222,7 +222,7 @@ final class LinkedTopicDecisions {
         return partition.withEpochs(leaderEpoch, partition.partitionEpoch() + 1);
     }
 
-    private static boolean isCurrent(
+    static boolean isCurrent(
             LinkedTopic topic, int partition, int leaderEpoch, ClusterImage image) {
         var local = image.partition(topic.getName(), partition);
         return local != null && local.leaderEpoch() == leaderEpoch;

@@ -159,12 +159,17 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
     }
 
     private Decision beginPromotion() {
+        if (is(PairRole.PROMOTING) && change.getKeepsRecords()) {
+            return PromotionDecisions.keepRecords(inRole(PairRole.PROMOTING), image);
+        }
         if (is(PairRole.PRIMARY) || is(PairRole.PROMOTING)) {
             return stale();
         }
         long epoch = own().getEpoch() + PROMOTION_EPOCHS;
+        var begun = link.toBuilder().setPromotion(PromotionDecisions.begin(link, change, image));
         return PairTopics.stopCopying(
-                inRole(link.toBuilder(), PairRole.PROMOTING, epoch), demoted());
+                inRole(begun, PairRole.PROMOTING, epoch),
+                PromotionDecisions.withoutTransactionalIds(demoted()));
     }
 
     private Decision endPromotion() {

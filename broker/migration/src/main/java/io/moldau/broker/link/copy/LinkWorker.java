@@ -15,6 +15,7 @@ import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.ReportProgress;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,7 @@ public final class LinkWorker implements Runnable {
 
     private final LinkContext link;
     private final ReplicaManager replicaManager;
+    private final BiConsumer<ClusterImage, Link> promoter;
     private final Signal signal = new Signal();
     private final LongAdder copiedBytes = new LongAdder();
     private final Map<TopicPartition, PartitionTask> tasks = new ConcurrentHashMap<>();
@@ -63,7 +66,12 @@ public final class LinkWorker implements Runnable {
     private CompletableFuture<?> endsReport = CompletableFuture.completedFuture(null);
     private long reportedAtMs;
 
-    public LinkWorker(LinkContext link, ReplicaManager replicaManager) {
+    /// @param promoter takes this node's next steps of a forced promotion
+    public LinkWorker(
+            LinkContext link,
+            ReplicaManager replicaManager,
+            BiConsumer<ClusterImage, Link> promoter) {
+        this.promoter = promoter;
         this.link = link;
         this.replicaManager = replicaManager;
         this.reportedAtMs = link.nowMs();
@@ -99,6 +107,11 @@ public final class LinkWorker implements Runnable {
             sessions.values().forEach(session -> session.signal.wake());
         }
         updateTasks(current, image);
+        if (Pairs.is(current, PairRole.PROMOTING)) {
+            closeConnections(); // A session may be waiting for the lost primary.
+            promoter.accept(image, current);
+            return;
+        }
         if (endsReport.isDone()) {
             endsReport = submit(promotedEndsIn(image));
         }

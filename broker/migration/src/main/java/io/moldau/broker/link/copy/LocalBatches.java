@@ -16,11 +16,20 @@ import org.jspecify.annotations.Nullable;
 /// Batches of a local log below its last stable offset, copied to the heap.
 ///
 /// @param bytes the batches, of which the last may be partial
-record LocalBatches(Position position, ByteBuffer bytes, List<AbortedTransaction> aborted) {
+public record LocalBatches(Position position, ByteBuffer bytes, List<AbortedTransaction> aborted) {
     /// Reads at least the batch that contains `offset`, if it is stable. Returns null if the log is
     /// unavailable.
     static @Nullable LocalBatches read(LinkedLog log, long offset, int maxBytes) {
-        var read = log.readStable(offset, maxBytes).join();
+        return copyOf(log.readStable(offset, maxBytes).join());
+    }
+
+    /// Like [#require], but also reads the batches of open transactions.
+    public static LocalBatches requireCommitted(LinkedLog log, long offset, int maxBytes)
+            throws IOException {
+        return available(copyOf(log.read(offset, maxBytes, Position::highWatermark).join()));
+    }
+
+    private static @Nullable LocalBatches copyOf(LinkedLog.@Nullable StableRead read) {
         if (read == null) {
             return null;
         }
@@ -52,7 +61,7 @@ record LocalBatches(Position position, ByteBuffer bytes, List<AbortedTransaction
         return result;
     }
 
-    Iterable<MutableRecordBatch> batches() {
+    public Iterable<MutableRecordBatch> batches() {
         return MemoryRecords.readableRecords(bytes.duplicate()).batches();
     }
 

@@ -54,12 +54,14 @@ public final class CutServer {
             }
             server = new CutServer(request, state.image());
             long digest = mix(server.addTopics(), server.addProducers());
+            digest = mix(mix(digest, link.nodeId()), state.offsets().version());
+            var groups = server.shareGroupDigests();
             server.response
                     .setNextProducerId(state.image().parts().nextProducerId())
-                    .setDigest(
-                            request.getWithoutGroups()
-                                    ? 0
-                                    : mix(digest, server.addGroups(state.offsets())));
+                    .setDigest(mix(digest, groups.total()));
+            if (!request.getProbe() && !request.getWithoutGroups()) {
+                server.addGroups(state.offsets(), groups);
+            }
         }
         var waitingFor = request.getProbe() ? "" : server.awaitMarkers(link);
         return waitingFor.isEmpty()
@@ -115,18 +117,21 @@ public final class CutServer {
         return digests.total();
     }
 
-    private long addGroups(OffsetCapture offsets) {
-        var groups = offsets.groups();
-        var shareGroups = image.shareGroups().groups().values();
+    private Digests shareGroupDigests() {
         var digests = new Digests();
+        image.shareGroups()
+                .groups()
+                .forEach((id, group) -> digests.add(bucketOf(id), hashOf(group)));
+        return digests;
+    }
+
+    /// @param digests has the share groups
+    private void addGroups(OffsetCapture offsets, Digests digests) {
+        var groups = offsets.groups();
         for (var group : groups) {
             // A random digest matches neither the previous nor the next one.
             long checksum = offsets.checksum(group).orElse(ThreadLocalRandom.current().nextLong());
             digests.add(bucketOf(group), mix(checksum, group));
-        }
-        shareGroups.forEach(group -> digests.add(bucketOf(group.groupId()), hashOf(group)));
-        if (request.getProbe()) {
-            return digests.total();
         }
         var changed = new CutResponse.Groups.Builder[Digests.BUCKETS];
         for (int i : changedBuckets(digests, request.getGroupDigestsList())) {
@@ -140,13 +145,12 @@ public final class CutServer {
                                 bucket.addOffsets(ByteString.copyFrom(each.block().bytes())));
             }
         }
-        for (var group : shareGroups) {
+        for (var group : image.shareGroups().groups().values()) {
             var bucket = changed[bucketOf(group.groupId())];
             if (bucket != null) {
                 bucket.addShareGroups(ShareGroupCopies.of(group));
             }
         }
-        return digests.total();
     }
 
     private static long hashOf(ShareGroupImage group) {

@@ -7,6 +7,7 @@ import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.cut.CutCopier;
 import io.moldau.broker.link.failback.FailbackRun;
 import io.moldau.broker.link.failback.LogProbes;
+import io.moldau.broker.link.promote.PromotionRun;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.switchover.HandoverOperations;
 import io.moldau.env.Tasks;
@@ -18,7 +19,6 @@ import io.moldau.proto.link.EndCutover;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkReport;
-import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -64,6 +64,7 @@ public final class LinkController implements Runnable {
     private @Nullable CutoverRun cutover;
     private @Nullable SwitchoverRun switchover;
     private @Nullable CutCopier cuts;
+    private @Nullable PromotionRun promotion;
     private long nextSyncMs;
     private long nextWaitingReportMs;
     private boolean isFenceRemovalPending;
@@ -117,6 +118,7 @@ public final class LinkController implements Runnable {
             link = node.as(current);
             failback = new FailbackRun(link, probes, CatchUp::await);
             cuts = null;
+            promotion = null;
             topicSync = new TopicSync(link);
             stateSync = new StateSync(link, topicSync);
             forgetCutover();
@@ -264,12 +266,12 @@ public final class LinkController implements Runnable {
 
     private void continuePromotion(Link current) {
         disconnect();
-        try {
-            link.apply(
-                    current,
-                    PairChange.newBuilder().setEndPromotion(PairChange.Step.getDefaultInstance()));
-        } catch (LinkException e) {
-            report(current, LinkReport.newBuilder().setProblem(e.getMessage()).build());
+        if (promotion == null) {
+            promotion = new PromotionRun(link);
+        }
+        var report = promotion.step(current);
+        if (!report.equals(current.getReport())) {
+            link.submit(LinkChange.newBuilder().setReport(report)).join();
         }
     }
 
