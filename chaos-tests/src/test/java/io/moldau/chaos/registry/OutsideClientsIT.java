@@ -1,6 +1,7 @@
 package io.moldau.chaos.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.moldau.chaos.clients.DriverScripts;
@@ -12,12 +13,14 @@ import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +66,72 @@ class OutsideClientsIT {
                     .contains(
                             "avro-value", "protobuf-value", "json_schema-value", "customer.proto");
         }
+    }
+
+    @Test
+    void promotedStandbyDecodesEachRecordWithoutAnyStep() throws Exception {
+        var primaryAddress = "127.0.0.1:" + AcceptanceSupport.freePort();
+        var primaryUrl = "http://" + primaryAddress;
+        try (var primary =
+                        AcceptanceSupport.startBroker(
+                                "registry-primary", "schema.registry.listen=" + primaryAddress);
+                var standby =
+                        AcceptanceSupport.startBroker(
+                                "registry-standby", "schema.registry.listen=" + address)) {
+            var there = standby.bootstrap();
+            var writer = python(ORDERS, primaryUrl);
+            produce(primary.bootstrap(), Programs.output(writer, List.of("write")));
+            CliInvocation.run(
+                    "link",
+                    "create",
+                    "dr",
+                    "--standby",
+                    "--from",
+                    primary.bootstrap(),
+                    "-b",
+                    there);
+            CliInvocation.run("link", "status", "dr", "--wait", "-b", there);
+            produce(primary.bootstrap(), Programs.output(writer, List.of("evolve")));
+            await().atMost(Duration.ofMinutes(1)).until(() -> valuesIn(there).size() == 18);
+
+            primary.kill();
+            CliInvocation.run("link", "promote", "dr", "--force", "-b", there);
+
+            var values = valuesIn(there);
+            assertThat(read(python(ORDERS), values))
+                    .hasSize(18)
+                    .filteredOn(line -> line.contains("Zoë") && line.contains("Python"))
+                    .hasSize(9);
+            assertThat(read(flink(), values.subList(0, 6)))
+                    .hasSize(6)
+                    .filteredOn(line -> line.contains("Zoë") && line.contains("Python"))
+                    .hasSize(3);
+        }
+    }
+
+    /// Returns the values as the writers print them, those in Avro first.
+    private static List<String> valuesIn(String bootstrap) throws Exception {
+        var values = new ArrayList<String>();
+        for (var topic : List.of("avro", "protobuf", "json_schema")) {
+            var settings = Map.of("bootstrap.servers", bootstrap, "client.id", "moldau-test");
+            try (var consumer = ByteClients.consumer(settings)) {
+                var partitions =
+                        consumer.partitionsFor(topic).stream()
+                                .map(each -> new TopicPartition(topic, each.partition()))
+                                .toList();
+                consumer.assign(partitions);
+                consumer.seekToBeginning(partitions);
+                var ends = consumer.endOffsets(partitions);
+                while (partitions.stream()
+                        .anyMatch(each -> consumer.position(each) < ends.get(each))) {
+                    for (var record : consumer.poll(Duration.ofMillis(100))) {
+                        values.add(
+                                topic + " " + Base64.getEncoder().encodeToString(record.value()));
+                    }
+                }
+            }
+        }
+        return values;
     }
 
     /// `consume` counts the messages of the stored text, as the Java client does.
@@ -151,7 +220,7 @@ class OutsideClientsIT {
                         .toList());
     }
 
-    private static List<String> consume(String bootstrap, List<String> values) throws Exception {
+    private static void produce(String bootstrap, List<String> values) throws Exception {
         try (var producer = ByteClients.producer(Map.of("bootstrap.servers", bootstrap))) {
             for (var value : values) {
                 var parts = value.split(" ", 2);
@@ -159,6 +228,10 @@ class OutsideClientsIT {
                         .get();
             }
         }
+    }
+
+    private static List<String> consume(String bootstrap, List<String> values) throws Exception {
+        produce(bootstrap, values);
         var arguments = new ArrayList<>(List.of("consume"));
         values.stream().map(value -> value.split(" ", 2)[0]).distinct().forEach(arguments::add);
         arguments.addAll(List.of("-e", "--value-format", "auto", "-f", "%s\\n", "-b", bootstrap));
@@ -166,6 +239,10 @@ class OutsideClientsIT {
     }
 
     private List<String> python(String script) {
+        return python(script, url);
+    }
+
+    private static List<String> python(String script, String url) {
         var python = AcceptanceSupport.client("python").resolve("bin/python");
         Prerequisites.require(Files.exists(python), "run .ci/install -Pfull");
         return List.of(python.toString(), DriverScripts.extract(script).toString(), url);

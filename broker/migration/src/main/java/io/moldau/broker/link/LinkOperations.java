@@ -17,6 +17,7 @@ import io.moldau.metadata.MetadataCommand.DeleteTopic;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.schema.IdRanges;
+import io.moldau.metadata.schema.SubjectImage;
 import io.moldau.proto.link.AlterLink;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.CreateRequest;
@@ -120,6 +121,12 @@ record LinkOperations(LinkContext link) {
                                         .addAllSchemaIdRanges(SourceSchemaIds.rangesOf(source))
                                         .setSeed(ThreadLocalRandom.current().nextInt()));
         if (request.hasStandby()) {
+            if (link.image().links().pairLink() == null
+                    && link.image().schemas().subjects().values().stream()
+                            .anyMatch(SubjectImage::hasSettings)) {
+                response.addNotices(
+                        "The settings, modes, aliases and associations of this cluster's schema registry are replaced by those of the primary.");
+            }
             var standby = withoutUnsupported(request.getStandby(), LinkResponse.newBuilder());
             response.addAllNotices(
                     new PairSetup(link)

@@ -6,10 +6,13 @@ import static io.moldau.cli.link.LinkNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.proto.link.PairRole;
+import io.moldau.testing.Tier;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,7 +59,8 @@ class PairSchemasTest {
         standby.registry().add("orders-value", record("a"), ",'id':1,'version':1");
 
         assertThat(standby.run("link verify dr")).containsPattern("Equal: .*schemas");
-        standby.standByFor(primary);
+        assertThat(standby.run("link create dr --standby --from " + primary.address()))
+                .contains("schema registry are replaced by those of the primary");
         assertThat(standby.run("link verify dr")).containsPattern("Equal: .*schemas");
         assertThat(standby.registry().send("GET /mode")).contains("READWRITE");
     }
@@ -96,5 +100,43 @@ class PairSchemasTest {
         standby.run("link promote dr --force");
         standby.awaitRole(PairRole.PRIMARY);
         assertThat(registry.add("orders-value", record("a", "new?"), "")).isGreaterThan(1 << 28);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void idsAndAssociationsSurviveAFailoverAFailbackAndASwitchover() throws Exception {
+        var primaryId = primary.image().clusterId();
+        primary.registry()
+                .send(
+                        "POST /associations",
+                        "{'resourceName':'returns','resourceNamespace':'%s','resourceId':'1','associations':[{'associationType':'value','subject':'orders-value'}]}"
+                                .formatted(primaryId));
+        standby.standByFor(primary);
+        standby.run("link pause dr");
+        int lost = primary.registry().add("orders-value", record("a", "lost?"), "");
+        standby.run("link promote dr --force");
+        primary.awaitRole(PairRole.FENCED);
+        int later = standby.registry().add("orders-value", record("a", "later?"), "");
+
+        assertThat(primary.run("link failback dr --dry-run"))
+                .contains("the schema 2 (version 2 of the subject 'orders-value')");
+        primary.run("link failback dr");
+        primary.run("link switchover dr");
+        int last = primary.registry().add("orders-value", record("a", "last?"), "");
+        standby.run("link status dr --wait");
+
+        assertThat(List.of(1, lost, later, last)).doesNotHaveDuplicates();
+        assertThat(standby.run("link verify dr")).containsPattern("Equal: .*schemas");
+        for (var node : List.of(primary, standby)) {
+            var registry = node.registry();
+            assertThat(registry.send("GET /schemas/ids/" + lost + "?subject=orders-value"))
+                    .contains("'lost'");
+            assertThat(registry.send("GET /schemas/ids/" + later)).contains("'later'");
+            assertThat(registry.send("GET /subjects/orders-value/versions")).isEqualTo("[1,2,4]");
+            for (var namespace : List.of(primaryId, standby.image().clusterId())) {
+                assertThat(registry.send("GET /associations/resources/" + namespace + "/returns"))
+                        .contains("'orders-value'", node.image().clusterId());
+            }
+        }
     }
 }

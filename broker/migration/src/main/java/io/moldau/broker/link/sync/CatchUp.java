@@ -7,9 +7,11 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.broker.link.cut.CutWait;
+import io.moldau.broker.link.schema.SchemaSync;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.source.SourceGroups;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.LinkedTopic;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +40,8 @@ public final class CatchUp {
         this.startMs = link.nowMs();
     }
 
-    /// Returns what is still missing after some time, or an empty string. Changes nothing.
+    /// Returns what is still missing after some time, or an empty string. It changes nothing but
+    /// the schemas of a standby, which any node may copy.
     public static String await(LinkContext link) throws LinkException {
         var config = new SourceConfig(link.name(), link.requireLink().getSettings());
         var catchUp = new CatchUp(link);
@@ -53,7 +56,11 @@ public final class CatchUp {
                 if (!records.isEmpty()) {
                     return records;
                 }
-                return link.requireLink().hasPair()
+                var current = link.requireLink();
+                if (current.hasPair() && Pairs.mayCopy(current) && !current.getPaused()) {
+                    var _ = SchemaSync.run(link, source.peer());
+                }
+                return current.hasPair()
                         ? CutWait.await(link, WAIT_MS_MAX - (link.nowMs() - catchUp.startMs))
                         : catchUp.awaitGroups(source);
             }

@@ -64,16 +64,20 @@ final class AssociationRoutes {
                 name.equals(ANY)
                         ? associations(request).all()
                         : associations(request).ofTopic(name);
-        var json =
-                list(
-                        request,
-                        found.stream()
-                                .filter(each ->
-                                        namespace.equals(ANY)
-                                                || namespace.equals(
-                                                        each.proto().getResourceNamespace()))
-                                .toList());
+        var matching = namespace.equals(ANY) ? found : inNamespace(namespace, found);
+        if (matching.isEmpty()) {
+            // A serializer may have the ID of the former primary in its settings.
+            matching = inNamespace(request.store().localNamespace(namespace), found);
+        }
+        var json = list(request, matching);
         return name.equals(ANY) ? json : new RouteTable.Lagging(json);
+    }
+
+    private static List<TopicAssociation> inNamespace(
+            String namespace, List<TopicAssociation> all) {
+        return all.stream()
+                .filter(each -> namespace.equals(each.proto().getResourceNamespace()))
+                .toList();
     }
 
     private static List<Map<String, Object>> list(Request request, List<TopicAssociation> found) {

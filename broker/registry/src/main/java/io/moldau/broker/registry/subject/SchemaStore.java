@@ -269,6 +269,15 @@ public final class SchemaStore {
         }
     }
 
+    /// Returns the ID of this cluster if `namespace` is that of the other cluster of its pair.
+    public String localNamespace(String namespace) {
+        var image = store.image();
+        var pair = image.links().pairLink();
+        return pair != null && pair.getSourceClusterId().equals(namespace)
+                ? image.clusterId()
+                : namespace;
+    }
+
     int featureLevel() {
         return store.image().featureLevel();
     }
