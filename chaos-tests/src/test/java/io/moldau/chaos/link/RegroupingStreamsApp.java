@@ -22,12 +22,18 @@ public final class RegroupingStreamsApp {
 
     /// @param arguments the bootstrap address and the state directory
     public static void main(String[] arguments) {
+        var streams = create(arguments[0], arguments[1]);
+        Runtime.getRuntime().addShutdownHook(new Thread(streams::close));
+        streams.start();
+    }
+
+    static KafkaStreams create(String bootstrap, String stateDirectory) {
         var settings = new Properties();
         settings.putAll(
                 Map.of(
                         "application.id", "counting",
-                        "bootstrap.servers", arguments[0],
-                        "state.dir", arguments[1],
+                        "bootstrap.servers", bootstrap,
+                        "state.dir", stateDirectory,
                         "processing.guarantee", "exactly_once_v2",
                         "commit.interval.ms", "200",
                         "repartition.purge.interval.ms",
@@ -44,7 +50,6 @@ public final class RegroupingStreamsApp {
                 .to("out", Produced.with(Serdes.String(), Serdes.String()));
         var streams = new KafkaStreams(builder.build(), settings);
         streams.setUncaughtExceptionHandler(_ -> StreamThreadExceptionResponse.REPLACE_THREAD);
-        Runtime.getRuntime().addShutdownHook(new Thread(streams::close));
-        streams.start();
+        return streams;
     }
 }

@@ -149,6 +149,27 @@ class SwitchoverFailureTest {
     }
 
     @Test
+    void primaryMustBeAllowedToReadTheTopicsOfTheStandby() throws Exception {
+        stop();
+        var authorizer =
+                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+        var open = "allow.everyone.if.no.acl.found=true";
+        primary =
+                new LinkNode(
+                        directory.resolve("first"), authorizer, open, "super.users=User:ANONYMOUS");
+        standby = new LinkNode(directory.resolve("second"), authorizer, open);
+        primary.createTopic("orders", Map.of());
+        standby.standByFor(primary);
+
+        primary.run("acls allow --principal User:ANONYMOUS --operation Describe --topic orders");
+
+        assertThat(standby.failure("link switchover dr"))
+                .contains("rolled back", "Read and DescribeConfigs on orders");
+
+        primary.awaitRole(PairRole.PRIMARY);
+    }
+
+    @Test
     void writesAreNotStoppedWhileTheStandbyIsBehind() throws Exception {
         standby.run("link resume dr --throttle 1K");
         var value = "x".repeat(500_000);
