@@ -142,8 +142,8 @@ public final class PairFence {
     private static Writer ofConfigs(ConfigResource resource) {
         return switch (resource.type()) {
             case TOPIC -> ofTopic(resource.name());
-            case GROUP -> Writer.ADMINISTRATOR;
-            case BROKER, BROKER_LOGGER, CLIENT_METRICS, UNKNOWN -> Writer.NONE;
+            case GROUP, CLIENT_METRICS -> Writer.ADMINISTRATOR;
+            case BROKER, BROKER_LOGGER, UNKNOWN -> Writer.NONE;
         };
     }
 

@@ -130,11 +130,7 @@ record LinkOperations(LinkContext link) {
             var standby = withoutUnsupported(request.getStandby(), LinkResponse.newBuilder());
             response.addAllNotices(
                     new PairSetup(link)
-                            .create(
-                                    create.getCreateBuilder(),
-                                    standby,
-                                    checked.partitionCounts().keySet(),
-                                    request.getDryRun()));
+                            .create(create.getCreateBuilder(), standby, request.getDryRun()));
         } else if (request.getDryRun()) {
             link.validate(create);
         } else {

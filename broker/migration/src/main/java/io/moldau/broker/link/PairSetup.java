@@ -23,7 +23,6 @@ import io.moldau.proto.link.PeerResponse;
 import io.moldau.proto.link.StateRecord;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 
@@ -57,9 +56,7 @@ record PairSetup(LinkContext link) {
     /// Runs in the standby, and returns what the operator must know.
     ///
     /// @param standby how the primary connects to this cluster
-    /// @param readable the primary's topics that the link's user may read
-    List<String> create(
-            CreateLink.Builder create, LinkSettings standby, Set<String> readable, boolean isDryRun)
+    List<String> create(CreateLink.Builder create, LinkSettings standby, boolean isDryRun)
             throws LinkException {
         checkClientId(standby.getClientConfigMap());
         var existing = link.link();
@@ -88,7 +85,7 @@ record PairSetup(LinkContext link) {
         try (var peer = new PeerClient(new SourceConfig(link.name(), create.getSettings()))) {
             notices =
                     new StandbyCheck(link, peer, join.build())
-                            .run(readable, standby, join.getAllowsWeakerProtection());
+                            .run(standby, join.getAllowsWeakerProtection());
             joined =
                     peer.send(LinkRequest.newBuilder().setLink(link.name()).setPeer(request))
                             .getPeer();

@@ -10,6 +10,8 @@ import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SaltedCredential;
 import io.moldau.metadata.UserImage;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.proto.link.PairRole;
 import io.moldau.quorum.MetadataQuorum;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -45,12 +47,29 @@ final class InitialUserCreator {
     /// Returns true if [#ensure] or [#seed] may still create a user.
     static boolean isAnyMissing(
             List<UserImage> requested, List<InitialUser> initial, ClusterImage image) {
-        return requested.stream().anyMatch(user -> !exists(user, image))
-                || initial.stream().anyMatch(user -> image.user(user.name()) == null);
+        return ownsUsers(image)
+                && (requested.stream().anyMatch(user -> !exists(user, image))
+                        || initial.stream().anyMatch(user -> image.user(user.name()) == null));
+    }
+
+    /// In a pair, the users are those of the primary.
+    private static boolean ownsUsers(ClusterImage image) {
+        var link = image.links().pairLink();
+        return link == null || Pairs.is(link, PairRole.PRIMARY);
     }
 
     /// Creates the missing users and waits for the result.
     static void ensure(MetadataQuorum quorum, List<UserImage> requested) {
+        if (!ownsUsers(quorum.image())) {
+            requested.stream()
+                    .filter(user -> !exists(user, quorum.image()))
+                    .forEach(user ->
+                            LOGGER.atWarn()
+                                    .addKeyValue("user", user.name())
+                                    .log(
+                                            "initial user not created: this cluster has the users of its primary; add the user there"));
+            return;
+        }
         var creations =
                 requested.stream()
                         .filter(user -> !exists(user, quorum.image()))

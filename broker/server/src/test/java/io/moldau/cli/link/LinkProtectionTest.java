@@ -153,6 +153,27 @@ class LinkProtectionTest {
 
         target.run(create() + " --allow-weaker-protection");
         target.awaitRecords("orders", "0=a");
+        assertThat(target.run(PROMOTE + " --leave-source-open")).contains("still accepts writes");
+    }
+
+    @Test
+    void anAclThatBothClustersHadEndsWhenTheSourceRevokesIt() throws Exception {
+        startSecuredSource();
+        startTarget(AUTHORIZER, ADMINISTRATOR);
+        target.createTopic("own", Map.of());
+        for (var node : List.of(source, target)) {
+            node.run("acls allow --principal ana --operation Read --topic orders");
+            node.run("acls allow --principal eve --operation Read --topic o --prefixed");
+        }
+        assertThat(target.run(create())).contains("--standby");
+        target.run("link status old --wait");
+
+        source.run("acls remove --principal ana --operation Read --topic orders");
+        source.run("acls remove --principal eve --operation Read --topic o --prefixed");
+
+        // That one also applies to the target's own topic.
+        target.awaitStatus("User:eve could read orders", "The source has revoked");
+        assertThat(target.run("acls list")).contains("User:eve").doesNotContain("User:ana");
     }
 
     @Test

@@ -70,7 +70,7 @@ public record OwnState(
                 settingsOf(here, there));
     }
 
-    private static List<String> settingsOf(ClusterState here, ClusterState there) {
+    static List<String> resourceSettingsOf(ClusterState here, ClusterState there) {
         var settings = new ArrayList<String>();
         here.resources()
                 .forEach((resource, values) ->
@@ -79,6 +79,11 @@ public record OwnState(
                                 values,
                                 there.resources().getOrDefault(resource, Map.of()),
                                 settings));
+        return settings.stream().sorted().toList();
+    }
+
+    private static List<String> settingsOf(ClusterState here, ClusterState there) {
+        var settings = new ArrayList<>(resourceSettingsOf(here, there));
         for (var topic : here.topics().values()) {
             var other = there.counterpartOf(topic);
             if (other != null) {

@@ -74,7 +74,7 @@ public final class PairStateCopy {
             throw new LinkException("the other cluster is no longer the primary");
         }
         checkSerial(current, primary.serial());
-        var inputs = inputsOf(primary, current);
+        var inputs = inputsOf(primary);
         var last = complete;
         if (last != null
                 && primary.hasKeys()
@@ -83,9 +83,13 @@ public final class PairStateCopy {
             CopyTimes.record(link, KINDS);
             return last.result();
         }
-        var result = copy(primary, current);
+        var topicCopy = new TopicCopy(link, current, primary.state(), topics);
+        var result = copy(primary, topicCopy);
+        // A kept topic must fail again after `resume`.
         complete =
-                result.problems().isEmpty() ? new Complete(primary.login(), inputs, result) : null;
+                result.problems().isEmpty() && topicCopy.kept.isEmpty()
+                        ? new Complete(primary.login(), inputs, result)
+                        : null;
         return result;
     }
 
@@ -104,12 +108,10 @@ public final class PairStateCopy {
         }
     }
 
-    /// The link itself is among them, because `resume` retries the failed topics.
-    private List<Object> inputsOf(PeerState primary, Link current) {
+    private List<Object> inputsOf(PeerState primary) {
         var parts = link.image().parts();
         return List.of(
                 primary.state(),
-                current,
                 link.settings().get(),
                 parts.topics(),
                 parts.configs(),
@@ -123,8 +125,7 @@ public final class PairStateCopy {
         return IntStream.range(0, first.size()).allMatch(i -> first.get(i) == second.get(i));
     }
 
-    private Result copy(PeerState primary, Link current) throws LinkException {
-        var topicCopy = new TopicCopy(link, current, primary.state(), topics);
+    private Result copy(PeerState primary, TopicCopy topicCopy) throws LinkException {
         var access = new AccessCopy(link, primary);
         topicCopy.removeDeleted();
         boolean hasAcls = access.run();

@@ -2,9 +2,11 @@ package io.moldau.broker.link.state;
 
 import static io.moldau.broker.text.NameLists.summary;
 
+import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.JoinRequest;
@@ -14,7 +16,6 @@ import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.ReadStateResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /// Checks that this cluster can become, or remain, the standby of a primary: that it gets all of
@@ -22,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class StandbyCheck {
     private final LinkContext link;
+    private final SourceConfig config;
     private final ReadStateResponse response;
     private final ClusterState primary;
     private final ClusterState here;
@@ -29,6 +31,7 @@ public final class StandbyCheck {
     /// Reads the primary's state, without keys.
     public StandbyCheck(LinkContext link, PeerClient peer, JoinRequest join) throws LinkException {
         this.link = link;
+        this.config = peer.config();
         var request =
                 PeerRequest.newBuilder()
                         .setClusterId(link.image().clusterId())
@@ -47,10 +50,8 @@ public final class StandbyCheck {
 
     /// Returns what the operator must know.
     ///
-    /// @param readable the primary's topics that the link's user was able to read a moment ago
     /// @param standby how the primary connects to this cluster
-    public List<String> run(
-            Set<String> readable, LinkSettings standby, boolean allowsWeakerProtection)
+    public List<String> run(LinkSettings standby, boolean allowsWeakerProtection)
             throws LinkException {
         var notices = new ArrayList<String>();
         checkKeys(standby);
@@ -61,20 +62,12 @@ public final class StandbyCheck {
                             .formatted(exposure.get()));
         }
         checkLogin();
+        checkTopics();
         var current = link.link();
         if (current == null
                 || !current.hasPair()
                 || response.getSerial() < Pairs.serialOf(current.getPair())) {
             checkOwnState(notices);
-        }
-        var hidden =
-                primary.topics().keySet().stream()
-                        .filter(name -> !readable.contains(name))
-                        .toList();
-        if (!hidden.isEmpty()) {
-            notices.add(
-                    "The link's user may not be allowed to read these topics of the primary, which stall until it is: %s."
-                            .formatted(summary(hidden)));
         }
         notices.addAll(StateComparison.notCopied(here, primary));
         return notices.stream()
@@ -98,6 +91,18 @@ public final class StandbyCheck {
         }
     }
 
+    /// The primary's list of topics would omit those that the link's user may not describe.
+    private void checkTopics() throws LinkException {
+        try (var source = new SourceCluster(config)) {
+            var denied = source.unreadableTopics(primary.topics().keySet());
+            if (!denied.isEmpty()) {
+                throw new LinkException(
+                        "A standby copies all topics, but the link's user lacks Read or DescribeConfigs on these of the primary: %s. Allow both on all topics."
+                                .formatted(summary(denied)));
+            }
+        }
+    }
+
     private void checkLogin() throws LinkException {
         var login = new LinkLogin(response.getLogin(), link.settings().get());
         if (login.hasStalePassword()) {
@@ -114,9 +119,7 @@ public final class StandbyCheck {
 
     private void checkOwnState(List<String> notices) throws LinkException {
         var own = OwnState.of(here, primary, false);
-        // The settings of copies follow the source already.
-        var settings =
-                own.settings().stream().filter(each -> !each.contains(" of the topic ")).toList();
+        // The settings of topics are those of copies, which follow the source already.
         var lost =
                 new OwnState(
                                 own.topics(),
@@ -124,7 +127,7 @@ public final class StandbyCheck {
                                 List.of(),
                                 own.acls(),
                                 own.quotas(),
-                                settings)
+                                OwnState.resourceSettingsOf(here, primary))
                         .describe();
         if (!lost.isEmpty()) {
             throw new LinkException(

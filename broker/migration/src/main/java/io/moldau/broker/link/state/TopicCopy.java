@@ -43,6 +43,9 @@ final class TopicCopy {
     /// The topics that are not up to date, with the reasons.
     final SortedMap<String, String> skipped = new TreeMap<>();
 
+    /// The copies that the primary lacks without having deleted them.
+    final Set<String> kept = new TreeSet<>();
+
     /// The topics that are tiered in only one cluster.
     final Set<String> withOwnTiering = new TreeSet<>();
 
@@ -68,10 +71,13 @@ final class TopicCopy {
                 }
             } else if (sourceId.isEmpty() || primary.deletedTopicIds().contains(sourceId)) {
                 deletions.add(topics.trash(copy));
-            } else if (Links.isActive(copy)) {
-                link.fail(
-                        copy,
-                        "the primary does not have the topic, and has no record of its deletion");
+            } else {
+                kept.add(copy.getName());
+                if (Links.isActive(copy)) {
+                    link.fail(
+                            copy,
+                            "the primary does not have the topic, and has no record of its deletion");
+                }
             }
         }
         for (var part : partsOf(adopted)) {
