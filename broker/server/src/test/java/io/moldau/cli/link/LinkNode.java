@@ -204,10 +204,10 @@ public final class LinkNode implements AutoCloseable {
                 .toList();
     }
 
-    /// Returns the values that `strays export` prints.
+    /// Returns the values that `strays export` prints, except those of aborted transactions.
     List<String> savedValues(String topic) {
         return Pattern.compile("\"value\": ?\"([^\"]*)\"")
-                .matcher(run("strays export " + topic))
+                .matcher(run("strays export " + topic).replaceAll(".*\"aborted\".*", ""))
                 .results()
                 .map(match -> match.group(1))
                 .toList();

@@ -328,4 +328,17 @@ class LinkSecurityTest {
         allowGuest(AclOperation.DELETE, ResourceType.TOPIC, "orders");
         assertThat(target.run(delete)).contains("Deleted here: orders");
     }
+
+    @Test
+    void failbackNeedsDeleteOnAllTopicsAndItsPlanDescribe() throws Exception {
+        target.run(createAsLink());
+        target.run("link status old --wait");
+        allowGuest(AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster");
+        var failback = "link failback old" + asGuest();
+
+        assertThat(target.failure(failback + " --dry-run")).contains("operation Describe");
+        allowGuest(AclOperation.DESCRIBE, ResourceType.TOPIC, "orders");
+        assertThat(target.failure(failback + " --dry-run")).contains("not part of a pair");
+        assertThat(target.failure(failback)).contains("operation Delete");
+    }
 }

@@ -35,6 +35,10 @@ import org.slf4j.LoggerFactory;
 public final class FailbackRun {
     private static final Logger LOGGER = LoggerFactory.getLogger(FailbackRun.class);
     private static final long RETRY_BACKOFF_MS = 1_000;
+
+    /// While saving is delayed, the primary may remove tombstones that the plan has counted on.
+    private static final long PLAN_AGE_MS_MAX = 60_000;
+
     private static final int TOPICS_PER_COMMAND = 1_000;
 
     public interface Connection {
@@ -50,6 +54,7 @@ public final class FailbackRun {
     private final LogProbes probes;
     private final CatchUpWait catchUp;
     private FailbackPlanner.@Nullable Result planned;
+    private long plannedAtMs;
     private long nextAttemptMs;
 
     /// The latest attempt of [#maintain]; true if it has succeeded.
@@ -115,7 +120,6 @@ public final class FailbackRun {
                                 status.pending().stream().map(Object::toString).sorted().toList());
             }
         }
-        SchemaSync.run(link, primary.peer()); // The primary keeps those of the saved records.
         trashTopicsWithoutSource();
         link.apply(
                 current,
@@ -136,9 +140,15 @@ public final class FailbackRun {
                 advance(current, Phase.SAVING, FailbackPlans.of(plan.partitions(), primary));
             }
             planned = plan;
+            plannedAtMs = link.nowMs();
         }
         var status = Rewinds.request(link, current, plan.targets());
+        if (status.isDone() && link.nowMs() - plannedAtMs > PLAN_AGE_MS_MAX) {
+            planned = null;
+            return save(current, primary);
+        }
         if (status.isDone()) {
+            SchemaSync.run(link, primary.peer()); // The primary keeps those of the saved records.
             adopt(current, plan.sourceTopicIds());
             advance(current, Phase.SAVED, FailbackPlans.withResults(stored().getPlan(), status));
             LOGGER.atInfo()
