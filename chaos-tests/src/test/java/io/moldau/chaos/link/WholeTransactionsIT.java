@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Kills a primary under transactions, and promotes its standby.
 @Tag(Tier.FULL)
 class WholeTransactionsIT {
+    private static final String SHORT_SESSIONS = "group.min.session.timeout.ms=1000";
     private static final List<String> TOPICS = List.of("left", "right");
 
     @TempDir Path directory;
@@ -43,8 +44,8 @@ class WholeTransactionsIT {
 
     @BeforeEach
     void start() {
-        primaryNode = AcceptanceSupport.startBroker("whole-primary");
-        standbyNode = AcceptanceSupport.startBroker("whole-standby");
+        primaryNode = AcceptanceSupport.startBroker("whole-primary", SHORT_SESSIONS);
+        standbyNode = AcceptanceSupport.startBroker("whole-standby", SHORT_SESSIONS);
         primary = new LinkedCluster(primaryNode.bootstrap());
         standby = new LinkedCluster(standbyNode.bootstrap());
         standby.run("link create dr --standby --from " + primary.bootstrap());
@@ -90,7 +91,6 @@ class WholeTransactionsIT {
         standbyNode.start();
         var output = standby.run("link promote dr --force");
 
-        System.out.println(output);
         assertThat(output).contains("Set aside", "has not responded");
         for (var id : committed.keySet()) {
             long count = standby.committed(id, "left");
@@ -144,14 +144,14 @@ class WholeTransactionsIT {
         primary.run("topics create out -p 3");
         clients.add(Thread.ofPlatform().start(this::produceInput));
         startStreams(primary);
-        eventually().until(() -> primary.read("out").size() > 2_000);
+        eventually().until(() -> primary.read("out").size() > 500);
         standby.run("link status dr --wait");
         int before = primary.read("out").size();
-        eventually().until(() -> primary.read("out").size() > before + 1_000);
+        eventually().until(() -> primary.read("out").size() > before + 500);
 
         primaryNode.kill();
         stopClients();
-        System.out.println(standby.run("link promote dr --force"));
+        assertThat(standby.run("link promote dr --force")).contains("Set aside");
         startStreams(standby);
 
         int input = standby.read("in").size();
