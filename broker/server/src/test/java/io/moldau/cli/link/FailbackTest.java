@@ -1,5 +1,6 @@
 package io.moldau.cli.link;
 
+import static io.moldau.cli.link.LinkNode.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.metadata.link.Pairs;
@@ -33,7 +34,8 @@ class FailbackTest {
                     "dropped",
                     "renewed",
                     "restored",
-                    "paid");
+                    "paid",
+                    "spanning");
 
     private static ProxiedCluster first;
     private static ProxiedCluster second;
@@ -58,7 +60,15 @@ class FailbackTest {
         }
         second.standByFor(first);
         refusal = former.failure("link failback dr");
-        first.setConnected(second, false);
+        try (var producer = former.producer(Map.of("transactional.id", "spanning"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            LinkNode.send(producer, "spanning", "copied");
+            eventually().until(() -> primary.reportedOffset("spanning") == 3);
+            first.setConnected(second, false);
+            LinkNode.send(producer, "spanning", "not-copied");
+            producer.commitTransaction();
+        }
         divergeInFormerPrimary();
         try (var producer = former.producer(Map.of("transactional.id", "open"))) {
             producer.initTransactions();
@@ -156,6 +166,12 @@ class FailbackTest {
         assertThat(former.read("paid")).containsExactly("0=a", "1=b");
         assertThat(saved("paid")).containsExactly("lost-paid");
         assertThat(former.run("strays export paid")).containsPattern("uncommitted.*aborted");
+    }
+
+    @Test
+    void transactionThatOnlyThisClusterHasCommittedIsSavedWhole() {
+        assertThat(former.read("spanning")).containsExactly("0=a", "1=b");
+        assertThat(saved("spanning")).containsExactly("copied", "not-copied");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -44,8 +45,11 @@ class FailbackTransferTest {
 
             long bytes = first.bytesExchangedWith(second) - before;
             System.out.printf(
+                    Locale.ROOT,
                     "first copy: %,d bytes; failback: %,d bytes in %,d ms%n",
-                    copiedBytes, bytes, (System.nanoTime() - startNanos) / 1_000_000);
+                    copiedBytes,
+                    bytes,
+                    (System.nanoTime() - startNanos) / 1_000_000);
             assertThat(report).contains("Saved 100 records");
             assertThat(copiedBytes).isGreaterThan(BYTES);
             assertThat(bytes).isLessThan(BYTES / 100);
