@@ -153,6 +153,10 @@ declare namespace Api {
       request: { topic: string; node: number; name: string; offset?: string | null; };
       response: StrayRecordPage;
     };
+    "DELETE /topics/{topic}/strays": {
+      request: { topic: string; };
+      response: DiscardedRecords;
+    };
     "POST /topics/{topic}/records": {
       request: { topic: string; partition?: number | null; key?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; headers?: Array<{ key: string; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; }>; };
       response: Produced;
@@ -433,6 +437,9 @@ declare namespace Api {
     items: Array<Denial>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
+  }
+  interface DiscardedRecords {
+    copies: number;
   }
   interface Disk {
     directory: string;
@@ -773,6 +780,12 @@ declare namespace Api {
     source: "original" | "copy" | "unavailable";
     problem: string | null;
   }
+  interface SavedCopy {
+    topicId: string;
+    rewindId: number;
+    leaderEpoch: number;
+    records: number;
+  }
   interface SchemaDifference {
     against: number;
     lines: Array<string>;
@@ -937,6 +950,7 @@ declare namespace Api {
     endOffset: string;
     createdMs: number;
     expiresAtMs: number;
+    saved: SavedCopy | null;
   }
   interface TopicStrayPage {
     items: Array<TopicStray>;
