@@ -17,18 +17,19 @@ import io.moldau.proto.link.PairRole;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Rewinds in one cluster of three nodes, whose peer exists only in its metadata. A promotion ends
 /// each failback, so that clients can check the logs.
+@Tag(Tier.FULL)
 class RewindClusterTest {
     private static final Pattern EXPORTED =
             Pattern.compile("\"offset\":\"?(\\d+).*\"value\":\"(\\w+)\"");
@@ -168,7 +170,12 @@ class RewindClusterTest {
     }
 
     private static List<String> read(String topic) {
-        return nodes.clients(2).readCommitted().read(first(topic)).stream()
+        return nodes
+                .clients(2)
+                .with("client.id", "moldau-test")
+                .readCommitted()
+                .read(first(topic))
+                .stream()
                 .map(record -> record.offset() + "=" + record.value())
                 .toList();
     }
@@ -315,7 +322,23 @@ class RewindClusterTest {
     }
 
     @Test
-    @Tag(Tier.FULL)
+    void retentionWaitsUntilTheRecordsAreSaved() throws Exception {
+        create("expiring", List.of(2), Map.of("retention.ms", "3600000"));
+        produce("expiring", "a", "b");
+        beginFailback();
+        var replica = nodes.node(2).storage().replicaManager().partition(first("expiring"));
+
+        nodes.advanceClock(Duration.ofHours(2));
+        assertThat(CompletableFuture.supplyAsync(replica::maintain, replica.shard()).join())
+                .isFalse();
+        rewind(Map.of("expiring", new Target(1, 1)));
+        promote();
+
+        until(() -> read("expiring").isEmpty());
+        assertThat(exported("expiring")).containsExactly("1=b");
+    }
+
+    @Test
     void nothingIsTruncatedWhileADiskIsFullAndACrashedReplicaTruncatesWhenItReturns()
             throws Exception {
         long free = Files.getFileStore(directory).getUsableSpace();
@@ -363,7 +386,6 @@ class RewindClusterTest {
     }
 
     @Test
-    @Tag(Tier.FULL)
     void replicasThatWereOfflineSaveAndTruncateBeforeTheyLead() throws Exception {
         create("alone", List.of(1), Map.of());
         create("shared", List.of(1, 2, 3), Map.of());
@@ -388,7 +410,6 @@ class RewindClusterTest {
     }
 
     @Test
-    @Tag(Tier.FULL)
     void recordsThatOnlyTheStoreHasAreSavedAndTheirOffsetsAreUploadedAgain() throws Exception {
         var store = directory.resolve("store");
         try (var clients = clients()) {
@@ -402,7 +423,9 @@ class RewindClusterTest {
             beginFailback();
             var away = Files.move(removed.getFirst(), directory.resolve("away"));
             until(() -> !request(targets).problems().isEmpty());
-            assertThat(clients.offset("tiered", OffsetSpec.latest())).isEqualTo(45);
+            var image = link().image();
+            assertThat(image.tieredLogs().log(image.topic("tiered").id(), 0).getEndOffset())
+                    .isEqualTo(40);
             Files.move(away, removed.getFirst());
             var status = rewind(targets);
             promote();

@@ -21,6 +21,7 @@ final class ObjectSweep {
     private final Leadership leadership;
     private final Backups backups;
     private final Backups foreign;
+    private final boolean isInPair;
     private final LongAdder deletions;
     private final BatchedDeletion batch;
 
@@ -32,6 +33,7 @@ final class ObjectSweep {
             SegmentReader reader, Leadership leadership, ClusterImage image, LongAdder deletions) {
         this.backups = image.backups();
         this.foreign = new StoreClaims(image).foreignBackups();
+        this.isInPair = image.links().pairLink() != null;
         this.reader = reader;
         this.leadership = leadership;
         this.deletions = deletions;
@@ -65,7 +67,7 @@ final class ObjectSweep {
     /// backup may need an object that a rewind has removed from the log.
     private boolean mayOutliveRewind(SegmentKey key) {
         var log = leadership.log();
-        return key.uploadEpoch() > leadership.epoch()
+        return (isInPair && key.uploadEpoch() > leadership.epoch())
                 || (key.uploadEpoch() < log.getRewoundEpoch()
                         && backups.pins(log, key.startOffset(), key.endOffset()));
     }

@@ -110,6 +110,7 @@ final class SegmentConfirmations {
                 && (known == null
                         ? logs.state().getLastGeneration() >= request.log.getGeneration()
                         : known.getGeneration() > request.log.getGeneration()
+                                || known.getRewoundEpoch() > request.log.getRewoundEpoch()
                                 || known.getEndOffset() >= request.log.getEndOffset())) {
             request.claimSequence = claims.coveringSequence();
         }
@@ -268,6 +269,7 @@ final class SegmentConfirmations {
                         .log(Uuid.fromString(log.getTopicId()), log.getPartition());
         return current != null
                 && current.getGeneration() == log.getGeneration()
+                && current.getRewoundEpoch() == log.getRewoundEpoch()
                 && current.getStartOffset() <= offset;
     }
 

@@ -12,7 +12,11 @@ import io.moldau.broker.tiering.offline.LogDownload;
 import io.moldau.broker.tiering.offline.OffsetRange;
 import io.moldau.broker.tiering.offline.StoredLog;
 import io.moldau.log.TimestampOffset;
+import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.machine.MetadataState;
+import io.moldau.metadata.tier.TieredLogs;
+import io.moldau.proto.backup.Backup;
+import io.moldau.proto.backup.PinnedTopic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -144,6 +148,33 @@ class RemoteLogTest {
                 .run(true);
 
         assertThat(fixture.store.objects).hasSize(4);
+    }
+
+    @Test
+    void sweepKeepsTheSegmentsThatARewindHasRemovedWhileABackupNeedsThem() throws IOException {
+        fixture.append(List.of(1L, 2L));
+        fixture.append(List.of(3L, 4L));
+        fixture.append(List.of(5L, 6L));
+        var rewound =
+                new Leadership(
+                        TieredLogs.rewind(fixture.log(), fixture.committed.getFirst(), 1), 1);
+        var image = new MetadataState().image();
+        var pins = PinnedTopic.newBuilder();
+        for (int i = 0; i <= rewound.log().getPartition(); i++) {
+            pins.addStartOffsets(0).addEndOffsets(4);
+        }
+        var backup =
+                Backup.newBuilder()
+                        .setNumber(1)
+                        .setState(Backup.State.COMPLETE)
+                        .putPins(rewound.log().getGeneration(), pins.build());
+        var pinning = new ImageEdit(image).backups(image.backups().with(backup.build())).build();
+
+        new ObjectSweep(fixture.reader(), rewound, pinning, new LongAdder()).run(true);
+        assertThat(fixture.store.objects).hasSize(2);
+
+        new ObjectSweep(fixture.reader(), rewound, image, new LongAdder()).run(true);
+        assertThat(fixture.store.objects).hasSize(1);
     }
 
     @Test

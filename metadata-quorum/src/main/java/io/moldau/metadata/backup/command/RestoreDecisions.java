@@ -20,6 +20,7 @@ import io.moldau.metadata.decision.ImportDecisions;
 import io.moldau.metadata.decision.SchemaIdDecisions;
 import io.moldau.metadata.decision.TopicDecisions;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.RewindTable;
 import io.moldau.metadata.placement.LeaderChoice;
 import io.moldau.metadata.share.ShareGroupImage;
 import io.moldau.metadata.tier.KeyPrefixes;
@@ -257,7 +258,8 @@ public final class RestoreDecisions {
         }
         var edit = new ImageEdit(image);
         if (restore.getWholeCluster()) {
-            edit.links(Links.of(command.getLinks()));
+            // The restored logs are not those that a rewind still had to truncate.
+            edit.links(Links.of(command.getLinks()).with(RewindTable.EMPTY));
         }
         createTopics(restore, image, edit);
         var published = withoutImpairedInIsr(restore, edit.build());

@@ -18,6 +18,7 @@ import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.ReportRewinds;
 import io.moldau.proto.link.Rewind;
 import io.moldau.proto.link.Rewind.Stage;
+import io.moldau.proto.link.RewindOrBuilder;
 import io.moldau.proto.link.RewindTarget;
 import io.moldau.proto.link.RewindTask;
 import io.moldau.proto.link.TierCut;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies one command for rewinds; see `rewind.proto`.
 @NullMarked
-final class RewindDecisions {
+public final class RewindDecisions {
     private final ClusterImage image;
     private final Map<Uuid, TopicEdit> topics = new HashMap<>();
     private RewindTable table;
@@ -145,24 +146,42 @@ final class RewindDecisions {
     /// Stores the rewind, and ends its first stage if the in-sync replicas have saved their
     /// records. Every other replica saves its own before it truncates them.
     private void advance(Rewind.Builder rewind) {
-        if (rewind.getStage() == Stage.SAVING) {
+        if (mayAdvance(rewind, image)) {
             var partition = partitionOf(rewind.getTopicId(), rewind.getPartition());
             if (partition == null) {
                 rewind.setStage(Stage.CANCELLED).clearProblems();
-            } else if (rewind.getSavedByList().containsAll(partition.isr())) {
+            } else {
                 beginTruncation(rewind, partition);
             }
         }
         table = table.with(rewind.build());
     }
 
+    /// Returns true if the first stage can end. That can become so without a report, when a replica
+    /// leaves the ISR or the topic is deleted.
+    public static boolean mayAdvance(RewindOrBuilder rewind, ClusterImage image) {
+        if (rewind.getStage() != Stage.SAVING) {
+            return false;
+        }
+        var id = Uuid.fromString(rewind.getTopicId());
+        var topic = image.topic(id);
+        if (topic == null) {
+            return true;
+        }
+        // In the second stage, a replica saves only local records, and only those that it removes.
+        boolean needsCopy =
+                image.tieredLogs().log(id, rewind.getPartition()) != null
+                        || !truncates(rewind.getTask().getTarget());
+        return rewind.getSavedByList()
+                        .containsAll(topic.partitions().get(rewind.getPartition()).isr())
+                && (rewind.getSavedByCount() > 0 || !needsCopy);
+    }
+
     private void beginTruncation(Rewind.Builder rewind, PartitionImage partition) {
         var target = rewind.getTask().getTarget();
         var id = Uuid.fromString(rewind.getTopicId());
         var tier = tiers.log(id, rewind.getPartition());
-        if (rewind.getSavedByCount() == 0 && (tier != null || !truncates(target))) {
-            return; // No replica would save these records later.
-        }
+
         rewind.clearProblems();
         long offset = truncationOffset(rewind);
         if (offset < target.getSaveFrom() && !copiesAgain()) {

@@ -10,6 +10,7 @@ import io.moldau.broker.partition.RewindLog;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.link.RewindTable;
+import io.moldau.metadata.link.command.RewindDecisions;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.ReportRewinds;
 import io.moldau.proto.link.Rewind;
@@ -77,8 +78,11 @@ public final class RewindWorker {
     private void runOnce() {
         retryAtMs.values().removeIf(atMs -> node.nowMs() - atMs >= 0);
         try {
-            if (node.image().links().rewinds().all().stream()
-                    .anyMatch(each -> dueReplica(each, node.image()) != null)) {
+            var image = node.image();
+            if (image.links().rewinds().all().stream()
+                    .anyMatch(each ->
+                            RewindDecisions.mayAdvance(each, image)
+                                    || dueReplica(each, image) != null)) {
                 // A node that restarts may first see a truncation that it has completed long ago.
                 node.awaitCurrentImage();
                 stepAll(node.image());
@@ -98,6 +102,8 @@ public final class RewindWorker {
             var entry = partition == null ? null : step(rewind, partition, image);
             if (entry != null) {
                 report.addEntries(entry);
+            } else if (RewindDecisions.mayAdvance(rewind, image)) {
+                report.addEntries(entryOf(rewind));
             }
             if (report.getEntriesCount() >= REPORT_ENTRIES
                     || node.nowMs() - reportedMs >= REPORT_INTERVAL_MS) {
@@ -115,7 +121,7 @@ public final class RewindWorker {
         report.clearEntries();
     }
 
-    /// Returns this node's replica if it has something to do or to report.
+    /// Returns this node's replica if it must save or truncate.
     private @Nullable Partition dueReplica(Rewind rewind, ClusterImage image) {
         var topic = image.topic(Uuid.fromString(rewind.getTopicId()));
         var partition =
@@ -131,24 +137,23 @@ public final class RewindWorker {
         }
         var isr = topic.partitions().get(rewind.getPartition()).isr();
         boolean saves =
-                !rewind.getSavedByList().contains(node.nodeId()) && isr.contains(node.nodeId());
-        // The last replica that was awaited may have left the ISR.
-        boolean isSaved = rewind.getSavedByCount() > 0 && rewind.getSavedByList().containsAll(isr);
-        return rewind.containsUntruncated(node.nodeId())
-                        || (RewindTable.isSaving(rewind) && (saves || isSaved))
-                ? partition
-                : null;
+                RewindTable.isSaving(rewind)
+                        && isr.contains(node.nodeId())
+                        && !rewind.getSavedByList().contains(node.nodeId());
+        return saves || rewind.containsUntruncated(node.nodeId()) ? partition : null;
+    }
+
+    private static ReportRewinds.Entry.Builder entryOf(Rewind rewind) {
+        return ReportRewinds.Entry.newBuilder()
+                .setTopicId(rewind.getTopicId())
+                .setPartition(rewind.getPartition());
     }
 
     /// Returns null if the step has failed for the reason that the metadata already has.
     private ReportRewinds.@Nullable Entry step(
             Rewind rewind, Partition partition, ClusterImage image) {
         var task = rewind.getUntruncatedOrDefault(node.nodeId(), rewind.getTask());
-        var entry =
-                ReportRewinds.Entry.newBuilder()
-                        .setTopicId(rewind.getTopicId())
-                        .setPartition(rewind.getPartition())
-                        .setTask(task);
+        var entry = entryOf(rewind).setTask(task);
         long transactionMsMax =
                 node.settings().get().getInt(TransactionSettings.MAX_TIMEOUT_MS)
                         + TRANSACTION_SLACK_MS;
@@ -168,7 +173,7 @@ public final class RewindWorker {
                                                 .leadership()
                                                 .hasCommittedRecordsOn(node.nodeId()));
                 entry.setTruncated(replica.truncate(mayEmptyLog));
-            } else if (!hasSaved) {
+            } else {
                 entry.setSaved(replica.save());
             }
             return entry.build();

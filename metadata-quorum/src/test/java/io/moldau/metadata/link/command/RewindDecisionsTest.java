@@ -1,0 +1,173 @@
+package io.moldau.metadata.link.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
+import io.moldau.metadata.ImageEdit;
+import io.moldau.metadata.Images;
+import io.moldau.metadata.MetadataCommand.ChangeLink;
+import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.RewindLimit;
+import io.moldau.proto.link.CreateLink;
+import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.PairChange;
+import io.moldau.proto.link.PairChange.Step;
+import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.ReportRewinds;
+import io.moldau.proto.link.Rewind;
+import io.moldau.proto.link.Rewind.Stage;
+import io.moldau.proto.link.RewindTask;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RewindDecisionsTest {
+    private static final String TOPIC_ID = Images.id(1).toString();
+
+    private ClusterImage image = ClusterImage.empty();
+
+    @BeforeEach
+    void beginFailback() {
+        for (int id = 1; id <= 2; id++) {
+            image = Images.after(Images.nodeAtLevel(id, id, FeatureLevel.NEWEST), image);
+            image = Images.after(Images.unfence(id, image), image);
+        }
+        image = Images.after(new RaiseFeatureLevel("", FeatureLevel.NEWEST), image);
+        image = Images.after(Images.topic("t", 1, 1, 2), image);
+        var create = CreateLink.newBuilder();
+        var own =
+                create.getPairBuilder()
+                        .getOwnBuilder()
+                        .setPairId("id")
+                        .setRole(PairRole.PRIMARY)
+                        .build();
+        apply(LinkChange.newBuilder().setCreate(create));
+        assertThat(RewindLimit.of(image.links(), "t", 0)).isEqualTo(RewindLimit.NONE);
+        apply(pair(PairChange.newBuilder().setObserve(own.toBuilder().setEpoch(2))));
+        assertThat(RewindLimit.of(image.links(), "t", 0)).isZero();
+        apply(pair(PairChange.newBuilder().setBeginFailback(Step.getDefaultInstance())));
+    }
+
+    /// The cluster restarts from a snapshot after every command.
+    private void apply(LinkChange.Builder change) {
+        image = Images.after(new ChangeLink(change.setLink("dr").build()), image);
+        image = new ImageEdit(image).links(Links.of(image.links().toSnapshot())).build();
+    }
+
+    private LinkChange.Builder pair(PairChange.Builder change) {
+        long epoch = image.links().link("dr").getPair().getOwn().getEpoch();
+        return LinkChange.newBuilder().setLink("dr").setPair(change.setEpoch(epoch));
+    }
+
+    private LinkChange.Builder begin(long offset) {
+        var change = PairChange.newBuilder();
+        change.getBeginRewindsBuilder()
+                .addEntriesBuilder()
+                .setTopicId(TOPIC_ID)
+                .getTargetBuilder()
+                .setSaveFrom(offset)
+                .setTruncateTo(offset);
+        return pair(change);
+    }
+
+    private void report(int nodeId, ReportRewinds.Entry.Builder entry) {
+        var report =
+                ReportRewinds.newBuilder().setNodeId(nodeId).addEntries(entry.setTopicId(TOPIC_ID));
+        apply(LinkChange.newBuilder().setReportRewinds(report));
+    }
+
+    private void save(int nodeId, boolean isCompacted) {
+        var saved = ReportRewinds.Saved.newBuilder().setRecords(1).setCompacted(isCompacted);
+        report(
+                nodeId,
+                ReportRewinds.Entry.newBuilder().setTask(rewind().getTask()).setSaved(saved));
+    }
+
+    private void truncate(int nodeId, RewindTask task) {
+        report(nodeId, ReportRewinds.Entry.newBuilder().setTask(task).setTruncated(1));
+    }
+
+    private Rewind rewind() {
+        return image.links().rewinds().get(Images.id(1), 0);
+    }
+
+    private RewindTask truncationOf(int nodeId) {
+        return image.links().truncationOf(Images.id(1), 0, nodeId);
+    }
+
+    @Test
+    void noReplicaTruncatesAndTheFailbackCannotEndUntilAllInSyncHaveSaved() {
+        apply(begin(5));
+        save(1, false);
+        var end = pair(PairChange.newBuilder().setEndFailback(Step.getDefaultInstance()));
+
+        assertThat(rewind().getUntruncatedMap()).isEmpty();
+        assertThat(Images.rejection(new ChangeLink(end.build()), image).message())
+                .contains("being saved");
+
+        save(2, false);
+        assertThat(rewind().getUntruncatedMap()).containsOnlyKeys(1, 2);
+    }
+
+    @Test
+    void finishedRewindIsNotRepeated() {
+        var request = begin(5);
+        apply(request);
+        save(1, false);
+        save(2, false);
+        truncate(1, truncationOf(1));
+        truncate(2, truncationOf(2));
+        var finished = rewind();
+
+        apply(request);
+        save(2, true);
+        assertThat(rewind()).isEqualTo(finished);
+
+        apply(pair(PairChange.newBuilder().setEndFailback(Step.getDefaultInstance())));
+        assertThat(Images.rejection(new ChangeLink(begin(4).build()), image).message())
+                .contains("role");
+    }
+
+    @Test
+    void lateReportOfAnEarlierTruncationDoesNotCountForALowerOne() {
+        apply(begin(5));
+        save(1, false);
+        save(2, false);
+        var earlier = truncationOf(2);
+        image = Images.after(Images.fence(2, image), image);
+        truncate(1, truncationOf(1));
+        apply(begin(3));
+        save(1, false);
+
+        truncate(2, earlier);
+
+        assertThat(truncationOf(2).getTarget().getTruncateTo()).isEqualTo(3);
+        assertThat(image.links().withoutLink("dr").truncationOf(Images.id(1), 0, 2))
+                .isEqualTo(truncationOf(2));
+    }
+
+    @Test
+    void partitionThatLosesItsReplicasWhileItSavesDelaysNothing() {
+        apply(begin(5));
+        image = Images.after(Images.fence(1, image), image);
+        image = Images.after(Images.fence(2, image), image);
+        assertThat(RewindDecisions.mayAdvance(rewind(), image)).isTrue();
+
+        report(3, ReportRewinds.Entry.newBuilder());
+
+        assertThat(rewind().getUntruncatedMap()).containsOnlyKeys(1, 2);
+    }
+
+    @Test
+    void compactedLogIsNotEmptiedOnceThePeerCannotSupplyItAgain() {
+        apply(begin(5));
+        save(1, true);
+        apply(pair(PairChange.newBuilder().setBeginPromotion(Step.getDefaultInstance())));
+
+        save(2, false);
+
+        assertThat(rewind().getStage()).isEqualTo(Stage.CANCELLED);
+        assertThat(rewind().getUntruncatedMap()).isEmpty();
+    }
+}
