@@ -241,3 +241,26 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The link {{ $labels.link }} has stopped copying {{ $value }} topics"
+
+      # Both clusters report the age, so this also fires while either is down.
+      - alert: MoldauStandbyStale
+        expr: min by (link, cluster_id) (moldau_pair_copy_age_seconds) > 120
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The pair {{ $labels.link }} has had no current standby for {{ $value | humanizeDuration }}"
+
+      - alert: MoldauClusterFenced
+        expr: max by (link, cluster_id) (moldau_pair_role{role="fenced"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster {{ $labels.cluster_id }} of the pair {{ $labels.link }} accepts no writes and waits for a failback"
+
+      # Needs a Prometheus that has the series of both clusters.
+      - alert: MoldauTwoPrimaries
+        expr: count by (link, pair_id) (max by (link, pair_id, cluster_id) (moldau_pair_role{role="primary"})) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Both clusters of the pair {{ $labels.link }} accept writes, because they cannot reach each other"

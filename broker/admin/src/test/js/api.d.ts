@@ -49,6 +49,10 @@ declare namespace Api {
       request: { paused?: boolean; };
       response: Empty;
     };
+    "GET /cluster/role": {
+      request: {  };
+      response: ClusterRole;
+    };
     "GET /links": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
       response: LinkSummaryPage;
@@ -370,6 +374,11 @@ declare namespace Api {
     total: number;
     unavailableNodes: Array<UnavailableNode>;
   }
+  interface ClusterRole {
+    link: string | null;
+    role: string | null;
+    refusal: string | null;
+  }
   interface ConfigSynonym {
     name: string;
     value: string | null;
@@ -379,6 +388,10 @@ declare namespace Api {
     kind: string;
     name: string;
     value: string;
+  }
+  interface CopiedState {
+    kind: string;
+    ageSeconds: number | null;
   }
   interface DeadLetterEntry {
     partition: number;
@@ -553,15 +566,18 @@ declare namespace Api {
   interface LinkSummary {
     name: string;
     source: string;
-    state: "copying" | "paused" | "cutting_over" | "promoted" | "reversing";
-    condition: "copying" | "stalled" | "paused" | "failed" | "promoting" | "promoted" | "reversing" | "returning" | "returned";
+    state: "copying" | "paused" | "cutting_over" | "promoted" | "reversing" | "not_standby";
+    condition: "copying" | "stalled" | "paused" | "failed" | "promoting" | "promoted" | "reversing" | "returning" | "returned" | "primary" | "waiting" | "switching" | "fenced" | "rejoining";
     topics: number;
     failedTopics: number;
-    lagRecords: string;
+    lagRecords: string | null;
     problem: string | null;
     comparison: LinkComparison | null;
     lagSeconds: number | null;
     notices: Array<string>;
+    lastLagRecords: string | null;
+    lagAgeSeconds: number | null;
+    pair: PairSummary | null;
   }
   interface LinkSummaryPage {
     items: Array<LinkSummary>;
@@ -572,12 +588,14 @@ declare namespace Api {
     link: string;
     topic: string;
     state: string;
-    condition: "copying" | "stalled" | "paused" | "failed" | "promoting" | "promoted" | "reversing" | "returning" | "returned";
+    condition: "copying" | "stalled" | "paused" | "failed" | "promoting" | "promoted" | "reversing" | "returning" | "returned" | "primary" | "waiting" | "switching" | "fenced" | "rejoining";
     partitions: number;
     lagRecords: string | null;
     lagSeconds: number | null;
     lostRecords: string;
     problem: string | null;
+    lastLagRecords: string | null;
+    lagAgeSeconds: number | null;
   }
   interface LinkTopicPage {
     items: Array<LinkTopic>;
@@ -644,6 +662,21 @@ declare namespace Api {
     nodes: Array<NodeSummary>;
     unavailableNodes: Array<UnavailableNode>;
     lastBackupMs: number | null;
+  }
+  interface PairSummary {
+    role: string;
+    peerRole: string | null;
+    epoch: number;
+    operation: string | null;
+    contactAgeSeconds: number | null;
+    contactProblem: string | null;
+    copyAgeSeconds: number | null;
+    copies: Array<CopiedState>;
+    notCopied: Array<string>;
+    savedRecords: number;
+    problems: Array<string>;
+    nextStep: string;
+    nextCommand: string;
   }
   interface PartSubjects {
     all: Array<string>;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.streams.StreamsTestMember;
+import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.metrics.LabelKind;
 import io.moldau.env.Clock;
@@ -22,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -76,7 +78,11 @@ class MetricsDocumentTest {
                         "600000");
         var clock = new AdvancedClock(new AtomicLong());
         try (var node = TestNodes.monitored(directory, clock, settings);
-                var source = TestNodes.standalone(directory.resolve("source"))) {
+                var source = TestNodes.standalone(directory.resolve("source"));
+                var primary = TestNodes.standalone(directory.resolve("primary"));
+                var standby =
+                        TestNodes.monitored(Files.createDirectory(directory.resolve("standby")))) {
+            standby.commands().run("link create dr --standby --from " + primary.bootstrap());
             source.commands().run("topics create linked");
             node.commands()
                     .output(
@@ -121,9 +127,9 @@ class MetricsDocumentTest {
 
             // when
             await().atMost(1, TimeUnit.MINUTES)
-                    .untilAsserted(
-                            () -> assertThat(familiesWithoutSeries(node.metrics())).isEmpty());
-            var scrape = node.metrics();
+                    .untilAsserted(() ->
+                            assertThat(familiesWithoutSeries(scrapeOf(node, standby))).isEmpty());
+            var scrape = scrapeOf(node, standby);
 
             // then
             assertThat(families(scrape).values())
@@ -162,6 +168,16 @@ class MetricsDocumentTest {
         assertThat(rows).hasSize(rules.split("- alert: ", -1).length - 1);
         new GeneratedSection("reference/metrics.md", "alerts")
                 .verify(table(List.of("Alert", "Severity", "For", "Expression"), rows));
+    }
+
+    /// A cluster of a pair can have no other link, so its metrics come from another node.
+    private static List<String> scrapeOf(InProcessNodes node, InProcessNodes standby)
+            throws Exception {
+        var isOfPair = Pattern.compile("^(# \\w+ )?moldau_pair_").asPredicate();
+        return Stream.concat(
+                        node.metrics().stream().filter(isOfPair.negate()),
+                        standby.metrics().stream().filter(isOfPair))
+                .toList();
     }
 
     /// The labels of a family are known only from its series.

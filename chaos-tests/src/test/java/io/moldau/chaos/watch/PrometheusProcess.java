@@ -110,7 +110,7 @@ final class PrometheusProcess implements AutoCloseable {
         }
     }
 
-    private static void assumeInstalled() {
+    static void assumeInstalled() {
         boolean installed =
                 Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                         .anyMatch(directory -> Files.isExecutable(Path.of(directory, PROGRAM)));

@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.IntPredicate;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
@@ -144,21 +143,6 @@ public record Links(
         return partition < topic.getProgressCount()
                 ? topic.getProgress(partition)
                 : Progress.getDefaultInstance();
-    }
-
-    /// Returns the topic with a progress for each partition. One without a leader reports nothing,
-    /// so its stored progress would look current.
-    public static LinkedTopic forDisplay(
-            LinkedTopic topic, int partitions, IntPredicate hasLeader) {
-        var shown = topic.toBuilder().clearProgress().clearOpened();
-        for (int i = 0; i < Math.max(partitions, topic.getProgressCount()); i++) {
-            var progress = progressOf(topic, i).toBuilder();
-            if (isActive(topic) && i < partitions && !hasLeader.test(i)) {
-                progress.setProblem("the partition has no leader in this cluster");
-            }
-            shown.addProgress(progress);
-        }
-        return shown.build();
     }
 
     /// Returns the number of offsets that remain to be copied.

@@ -60,6 +60,24 @@ public record RewindTable(PMap<String, Rewind> byPartition) {
         return rewind.getStage() == Rewind.Stage.SAVING;
     }
 
+    /// Includes those of the partition's earlier rewinds in the same epoch.
+    public static long savedRecords(Rewind rewind) {
+        return rewind.getEarlierSavedRecords() + rewind.getSavedRecords();
+    }
+
+    /// Returns why the latest attempts of the replicas have failed.
+    public static List<String> problems(Rewind rewind, String topic) {
+        return rewind.getProblemsMap().entrySet().stream()
+                .map(each ->
+                        "%s-%s on node %s: %s"
+                                .formatted(
+                                        topic,
+                                        rewind.getPartition(),
+                                        each.getKey(),
+                                        each.getValue()))
+                .toList();
+    }
+
     public RewindTable with(Rewind rewind) {
         return new RewindTable(
                 byPartition.plus(keyOf(rewind.getTopicId(), rewind.getPartition()), rewind));

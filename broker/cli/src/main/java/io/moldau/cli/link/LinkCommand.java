@@ -2,6 +2,7 @@ package io.moldau.cli.link;
 
 import static io.moldau.cli.text.Words.count;
 
+import io.moldau.broker.text.ShellWords;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.proto.link.AlterLink;
@@ -146,12 +147,29 @@ public final class LinkCommand extends CommandGroup {
                             + " with "
                             + count(partitions, "partition");
             printResult(
-                    dryRun
-                            ? "The link would copy %s.".formatted(size)
-                            : "Created the link %s, which copies %s. Follow it with: moldau link status %s"
-                                    .formatted(name(), size, name()),
+                    isStandby ? describeStandby(size, cluster) : describeLink(size),
                     response.getSelectedMap().keySet(),
                     response.getNoticesList());
+        }
+
+        private String describeLink(String size) {
+            return dryRun
+                    ? "The link would copy %s.".formatted(size)
+                    : "Created the link %s, which copies %s. Follow it with: moldau link status %s"
+                            .formatted(name(), size, name());
+        }
+
+        private String describeStandby(String size, LinkClient cluster) {
+            var copied = size + ", and the offsets, settings, ACLs, quotas, users and schemas";
+            return dryRun
+                    ? "This cluster can become the standby of %s. It would copy %s."
+                            .formatted(from, copied)
+                    : "This cluster is now the standby of %s, and accepts no writes. It copies %s. Follow it with: moldau link status %s --wait -b %s"
+                            .formatted(
+                                    from,
+                                    copied,
+                                    name(),
+                                    ShellWords.quote(cluster.bootstrapServers()));
         }
     }
 

@@ -2,21 +2,27 @@ package io.moldau.cli.link;
 
 import static io.moldau.cli.text.Words.count;
 
+import io.moldau.broker.admin.model.PairSummary;
 import io.moldau.broker.link.report.LinkCondition;
 import io.moldau.broker.link.report.LinkProgress;
+import io.moldau.broker.link.report.PairStatus;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
 import io.moldau.env.UnitFormat;
 import io.moldau.proto.link.LinkedTopic;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        description = "Show the progress, the lag, the time left and the problems of a link.")
+        description =
+                "Show the progress, the lag, the time left and the problems of a link. For a pair, also show the roles, the age of the copy and the next command.")
 final class LinkStatusCommand extends NamedLinkCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int BAR_WIDTH = 30;
@@ -31,7 +37,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
     @Option(
             names = "--wait",
             description =
-                    "first wait until the link has caught up with the records and committed offsets; fail if the link is paused or a topic fails")
+                    "first wait until the link has caught up with the records and committed offsets, or a pair's standby with everything; fail if the link is paused, a topic fails, or a pair needs a failback")
     private boolean waits;
 
     @Override
@@ -41,7 +47,8 @@ final class LinkStatusCommand extends NamedLinkCommand {
         int currentPolls = 0;
         while (waits && !needsOperator(summary)) {
             currentPolls = isCurrent(summary) ? currentPolls + 1 : 0;
-            if (currentPolls >= CURRENT_POLLS_MIN
+            if (summary.condition() == LinkCondition.PRIMARY
+                    || currentPolls >= CURRENT_POLLS_MIN
                     || (currentPolls > 0 && summary.percent() == 100)) {
                 var response = cluster.awaitCopies(name());
                 summary = LinkClient.progressIn(response);
@@ -57,15 +64,21 @@ final class LinkStatusCommand extends NamedLinkCommand {
             summary = cluster.progress(name());
         }
         progress.clear();
+        var pair =
+                summary.link().hasPair()
+                        ? PairSummary.of(new PairStatus(summary), cluster.bootstrapServers())
+                        : null;
         if (asJson()) {
-            printAsJson(summary);
+            printAsJson(summary, pair);
         } else {
-            printAsText(summary);
+            printAsText(summary, pair);
         }
         if (waits && needsOperator(summary)) {
             throw CliException.failure(
-                    "The link cannot catch up: its state is %s."
-                            .formatted(summary.condition().displayName()));
+                    summary.hasLag()
+                            ? "The link cannot catch up: its state is %s."
+                                    .formatted(summary.condition().displayName())
+                            : "The pair has no standby that can catch up.");
         }
     }
 
@@ -82,24 +95,42 @@ final class LinkStatusCommand extends NamedLinkCommand {
     }
 
     private static boolean needsOperator(LinkProgress summary) {
-        return summary.condition() == LinkCondition.FAILED
-                || summary.condition() == LinkCondition.PAUSED;
+        return switch (summary.condition()) {
+            case FAILED, PAUSED, FENCED -> true;
+            case PRIMARY -> new PairStatus(summary).isStandbyStopped();
+            case COPYING,
+                    STALLED,
+                    PROMOTING,
+                    PROMOTED,
+                    REVERSING,
+                    RETURNING,
+                    RETURNED,
+                    WAITING,
+                    SWITCHING,
+                    REJOINING ->
+                    false;
+        };
     }
 
     static String progressOf(LinkProgress summary) {
         if (summary.condition() == LinkCondition.PROMOTED) {
             return "Nothing is copied any more. 'moldau link verify' shows whether the source has records that this cluster lacks.";
         }
+        if (!summary.hasLag() || summary.condition() == LinkCondition.WAITING) {
+            return "Waiting for the change of roles.";
+        }
         var lag = summary.lagRecords();
         if (lag == null) {
-            return "waiting for the first reports of the partitions";
+            var ageSeconds = summary.lagAgeSeconds();
+            return ageSeconds == null
+                    ? "The lag is unknown: not all partitions have reported it."
+                    : "The lag is unknown. It was %s up to %s ago."
+                            .formatted(
+                                    count(summary.lastLagRecords(), "record"), seconds(ageSeconds));
         }
         var bar = bar(summary.percent());
         if (lag == 0) {
-            boolean isOutdated =
-                    summary.condition() == LinkCondition.STALLED
-                            || summary.condition() == LinkCondition.FAILED;
-            return bar + (isOutdated ? "  no lag at the last fetch" : "  no lag");
+            return bar + "  no lag";
         }
         var secondsLeft = summary.secondsLeft();
         return "%s  %s and %s behind, %s"
@@ -115,11 +146,11 @@ final class LinkStatusCommand extends NamedLinkCommand {
         return "[%s%s] %s%%".formatted("#".repeat(filled), "-".repeat(BAR_WIDTH - filled), percent);
     }
 
-    private static String seconds(long seconds) {
+    static String seconds(long seconds) {
         return seconds == 0 ? "0 s" : UnitFormat.duration(seconds * 1000);
     }
 
-    private void printAsText(LinkProgress summary) {
+    private void printAsText(LinkProgress summary, @Nullable PairSummary pair) {
         var out = session().out();
         var settings = summary.link().getSettings();
         var throttle =
@@ -129,9 +160,19 @@ final class LinkStatusCommand extends NamedLinkCommand {
                         : "";
         var source = settings.getBootstrapServers();
         var state = session().bold(summary.condition().displayName());
-        out.println("Link %s from %s: %s%s".formatted(name(), source, state, throttle));
-        out.println(progressOf(summary));
-        if (!summary.topics().isEmpty()) {
+        if (pair == null) {
+            out.println("Link %s from %s: %s%s".formatted(name(), source, state, throttle));
+        } else {
+            out.println("Pair %s: %s%s".formatted(name(), state, throttle));
+            PairOutput.facts(pair, source).forEach(out::println);
+            if (summary.hasLag()) {
+                out.println("");
+            }
+        }
+        if (summary.hasLag()) {
+            out.println(progressOf(summary));
+        }
+        if (summary.hasLag() && !summary.topics().isEmpty()) {
             // The lag of a promoted topic is 0 only because nothing is due.
             var table =
                     summary.condition() == LinkCondition.PROMOTED
@@ -139,16 +180,27 @@ final class LinkStatusCommand extends NamedLinkCommand {
                             : tableOf(summary);
             out.print("\n" + table.asText(session()::bold));
         }
-        var problems = summary.problems();
+        var problems = problemsOf(summary, pair);
         var notices = summary.notices();
         if (!problems.isEmpty() || !notices.isEmpty()) {
             out.println("");
         }
         problems.forEach(problem -> out.println(session().red("Problem: ") + problem));
         notices.forEach(notice -> out.println("- " + notice));
+        if (pair != null) {
+            out.println("");
+            out.println(pair.nextStep());
+            out.println("  " + pair.nextCommand());
+        }
     }
 
-    private void printAsJson(LinkProgress summary) {
+    private static List<String> problemsOf(LinkProgress summary, @Nullable PairSummary pair) {
+        var problems = new ArrayList<>(pair == null ? List.<String>of() : pair.problems());
+        problems.addAll(summary.problems());
+        return problems;
+    }
+
+    private void printAsJson(LinkProgress summary, @Nullable PairSummary pair) {
         var status = new LinkedHashMap<String, Object>();
         status.put("link", name());
         status.put("source", summary.link().getSettings().getBootstrapServers());
@@ -158,10 +210,13 @@ final class LinkStatusCommand extends NamedLinkCommand {
         status.put("percent", summary.percent());
         status.put("lagRecords", summary.lagRecords());
         status.put("lagSeconds", summary.lagSeconds());
+        status.put("lastLagRecords", summary.lastLagRecords());
+        status.put("lagAgeSeconds", summary.lagAgeSeconds());
         status.put("secondsLeft", summary.secondsLeft());
         status.put("topics", tableOf(summary).asObjects());
-        status.put("problems", summary.problems());
+        status.put("problems", problemsOf(summary, pair));
         status.put("notices", summary.notices());
+        status.put("pair", pair == null ? null : PairOutput.asObject(pair));
         printJson(status);
     }
 

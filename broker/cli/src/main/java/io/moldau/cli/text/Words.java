@@ -1,5 +1,7 @@
 package io.moldau.cli.text;
 
+import io.moldau.broker.text.ShellWords;
+
 /// Formats parts of messages.
 public final class Words {
     private Words() {}
@@ -10,6 +12,6 @@ public final class Words {
 
     /// Quotes the text for a shell if necessary.
     public static String shellQuote(String text) {
-        return text.matches("[\\w.:@%+=/,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWords.quote(text);
     }
 }

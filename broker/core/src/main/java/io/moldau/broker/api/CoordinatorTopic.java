@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.Errors;
 ///
 /// Moldau stores both in the metadata quorum instead. The topics exist because tools describe and
 /// read them, and because the leaders of their partitions are the coordinators. As in Kafka, each
-/// is created by the first coordinator lookup.
+/// is created by the first coordinator lookup, unless groups arrive without a client.
 public final class CoordinatorTopic {
     private final String name;
     private final String settingsPrefix;

@@ -38,25 +38,28 @@ public final class LinkMetrics extends MetricSource {
                 "1 if the controller can copy the source's topics and offsets, otherwise 0",
                 links,
                 link -> link.canReadMetadata() ? 1 : 0);
-        MetricRows<LinkedTopicStats> rows =
-                MetricRows.of(
-                        all.stream().flatMap(link -> link.topics().stream()).toList(),
-                        topic -> List.of("link", topic.link(), "topic", topic.topic()));
-        var topics = seriesLimit.limit("linked_topics", rows, ROWS_MAX);
+        var led = all.stream().flatMap(link -> link.topics().stream()).toList();
+        var topics = seriesLimit.limit("linked_topics", rowsOf(led), ROWS_MAX);
+        var known = led.stream().filter(LinkedTopicStats::isLagKnown).toList();
+        var lags = seriesLimit.limit("link_lags", rowsOf(known), ROWS_MAX);
         sink.gauges(
                 "moldau_link_lag_records",
-                "Records that remain to be copied in the partitions that this node leads",
-                topics,
+                "Records that remain to be copied in the partitions that this node leads; absent while that is unknown",
+                lags,
                 LinkedTopicStats::lagRecords);
         sink.gauges(
                 "moldau_link_lag_seconds",
-                "Age of the last copied record while more remain; otherwise 0",
-                topics,
+                "Age of the last copied record while more remain; otherwise 0; absent while the lag is unknown",
+                lags,
                 topic -> topic.lagMs() / 1000.0);
         sink.gauges(
                 "moldau_link_stalled_seconds",
                 "Longest time for which a partition has had no successful exchange with the source",
                 topics,
                 topic -> topic.stalledMs() / 1000.0);
+    }
+
+    private static MetricRows<LinkedTopicStats> rowsOf(List<LinkedTopicStats> stats) {
+        return MetricRows.of(stats, topic -> List.of("link", topic.link(), "topic", topic.topic()));
     }
 }

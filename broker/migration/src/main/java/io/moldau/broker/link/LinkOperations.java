@@ -14,7 +14,7 @@ import io.moldau.broker.link.sync.CatchUp;
 import io.moldau.broker.link.sync.SourceCheck;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
-import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.link.LinkDisplay;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.schema.IdRanges;
 import io.moldau.metadata.schema.SubjectImage;
@@ -29,7 +29,6 @@ import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.LinkSettings;
 import io.moldau.proto.link.LinkedTopic;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
@@ -51,35 +50,18 @@ record LinkOperations(LinkContext link) {
             return response.setSchemaIds(SchemaIds.list(link.image(), request.getSchemaIds()));
         }
         if (request.getAwaitsCopies()) {
-            response.setWaitingFor(CatchUp.await(link));
+            response.setWaitingFor(CatchUp.await(link, request.getFromPeer()));
         }
         var image = link.image();
         response.addAllSchemaIdRanges(image.schemas().ranges().inUse());
         for (var each : new TreeMap<>(image.links().links()).values()) {
             if (link.name().isEmpty() || link.name().equals(each.getName())) {
-                var shown = each.toBuilder().clearCopies().clearStagedCut();
-                if (shown.hasCut()) {
-                    shown.getCutBuilder().clearProducers();
-                }
-                shown.getSettingsBuilder().clearClientConfig();
-                if (shown.getPair().hasFailback()) {
-                    shown.getPairBuilder().getFailbackBuilder().clearPlan();
-                }
-                response.addLinks(shown);
-                for (var linked :
-                        request.getWithoutTopics()
-                                ? List.<LinkedTopic>of()
-                                : image.links().topicsOf(each.getName())) {
-                    var topic = image.topic(linked.getName());
-                    if (topic != null && linked.getState() != LinkedTopic.State.DELETED) {
-                        response.addTopics(
-                                Links.forDisplay(
-                                        linked,
-                                        topic.partitions().size(),
-                                        i ->
-                                                topic.partitions().get(i).leader()
-                                                        != PartitionImage.NO_LEADER));
-                    }
+                var display = new LinkDisplay(each, image, link.clock().wallMs());
+                response.addLinks(display.link());
+                if (!request.getWithoutTopics()) {
+                    display.topics().stream()
+                            .filter(topic -> topic.getState() != LinkedTopic.State.DELETED)
+                            .forEach(response::addTopics);
                 }
             }
         }

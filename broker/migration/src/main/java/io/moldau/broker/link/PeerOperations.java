@@ -5,6 +5,8 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.cut.CutServer;
 import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.failback.Origins;
+import io.moldau.broker.link.report.LinkProgress;
+import io.moldau.broker.link.report.PairStatus;
 import io.moldau.broker.link.schema.SchemaOperations;
 import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.link.state.StateService;
@@ -47,6 +49,10 @@ record PeerOperations(
         var current = link.link();
         if (current != null) {
             response.setState(current.getPair().getOwn());
+            if (request.getWantsReport()) {
+                var progress = LinkProgress.of(current, link.image(), link.clock().wallMs());
+                response.setReport(new PairStatus(progress).report());
+            }
         }
         return LinkResponse.newBuilder().setPeer(response);
     }

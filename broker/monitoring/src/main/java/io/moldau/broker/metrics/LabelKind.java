@@ -47,7 +47,13 @@ public enum LabelKind {
                     case "topic" -> TOPIC;
                     case "consumergroup", "group" -> GROUP;
                     case "dir", "directory", "logdirectory" -> DIRECTORY;
-                    case "client_id", "client_instance_id", "link" -> CLUSTER;
+                    case "client_id",
+                            "client_instance_id",
+                            "link",
+                            "cluster_id",
+                            "pair_id",
+                            "role" ->
+                            CLUSTER;
                     default -> null;
                 });
     }

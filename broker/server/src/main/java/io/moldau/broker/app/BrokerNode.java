@@ -2,7 +2,6 @@ package io.moldau.broker.app;
 
 import io.moldau.broker.admin.AdminServer;
 import io.moldau.broker.api.ClientGate;
-import io.moldau.broker.api.CoordinatorTopic;
 import io.moldau.broker.api.Futures;
 import io.moldau.broker.api.HandlerDependencies;
 import io.moldau.broker.api.MetadataAccess;
@@ -95,7 +94,7 @@ public final class BrokerNode implements AutoCloseable {
     private BalancerSubsystem balancer;
     private @Nullable BackupSubsystem backups;
     private @Nullable ClusterRestore restore;
-    private CoordinatorTopic groupsTopic;
+    private GroupsTopicCreator groupsTopic;
     private InitialNodes initialNodes;
     private BooleanSupplier isReady;
     private boolean isFirstStart;
@@ -212,7 +211,8 @@ public final class BrokerNode implements AutoCloseable {
         var cluster = add(ClusterSubsystem.start(node, storage, this::clusterProblem));
         isReady = () -> cluster.health().isReady();
         var shared = handlerDependencies(node);
-        groupsTopic = shared.groupsTopic();
+        groupsTopic = new GroupsTopicCreator(quorum, shared.groupsTopic());
+        coordinators.shard().repeat(() -> MetadataMemory.TICK_MS, groupsTopic::tick);
         var security = add(openSecurity(node, authentication, shared.metadata(), plan));
         var access = security.authorization();
         var telemetry = NetworkSubsystem.openTelemetry(node);
@@ -601,10 +601,7 @@ public final class BrokerNode implements AutoCloseable {
             throw new StartupException(ExitReason.FAILURE, "The restore was interrupted.", e);
         }
         new RestoreIntent(config).clear();
-        // Groups are listed only by their coordinators, which are the leaders of this topic.
-        if (quorum.image().groupCount() > 0 || !quorum.offsets().groups().isEmpty()) {
-            groupsTopic.ensureExists().join();
-        }
+        groupsTopic.createIfNeeded().join();
     }
 
     /// Restores a credential that the admin user has lost. A failure is only logged.

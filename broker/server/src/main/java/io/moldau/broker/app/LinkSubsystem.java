@@ -9,6 +9,7 @@ import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.link.LinkManager;
 import io.moldau.broker.link.LinkMetrics;
 import io.moldau.broker.link.LinkService;
+import io.moldau.broker.link.PairMetrics;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.state.PeerConnection;
@@ -102,11 +103,13 @@ final class LinkSubsystem implements Subsystem {
 
     @Override
     public List<MetricSource> metrics() {
-        return List.of(new LinkMetrics(manager::stats));
+        return List.of(
+                new LinkMetrics(manager::stats),
+                new PairMetrics(node.quorum()::image, node.clock()));
     }
 
     @Override
     public List<ProblemSource> problems() {
-        return List.of(ProblemSource.failingLinks());
+        return List.of(ProblemSource.failingLinks(node.clock()));
     }
 }

@@ -81,7 +81,8 @@ public final class LinkDecisions {
             case FAIL_TOPIC -> LinkedTopicDecisions.fail(change.getFailTopic(), image);
             case RAISE_LEADER_EPOCH ->
                     LinkedTopicDecisions.raiseEpoch(change.getRaiseLeaderEpoch(), image);
-            case REPORT_PROGRESS -> LinkedTopicDecisions.report(change.getReportProgress(), image);
+            case REPORT_PROGRESS ->
+                    LinkedTopicDecisions.report(link, change.getReportProgress(), image);
             case SAVE_COMPARISON ->
                     put(link.toBuilder().setComparison(change.getSaveComparison()), image);
             case REPORT_UNWRITTEN ->

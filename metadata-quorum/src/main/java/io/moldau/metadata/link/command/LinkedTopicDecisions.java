@@ -152,7 +152,14 @@ final class LinkedTopicDecisions {
         return put(image.links().with(noted.build()), image);
     }
 
-    static Decision report(ReportProgress command, ClusterImage image) {
+    static Decision report(Link link, ReportProgress command, ClusterImage image) {
+        if (command.getValidUntilMsCount() > 0 && image.supports(FeatureLevel.STANDBY_PAIRS)) {
+            var renewed = link.toBuilder().putAllReportsValidUntilMs(command.getValidUntilMsMap());
+            link.getReportsValidUntilMsMap().keySet().stream()
+                    .filter(id -> image.node(id) == null)
+                    .forEach(renewed::removeReportsValidUntilMs);
+            return put(image.links().with(renewed.build()), image);
+        }
         var changed = new HashMap<String, LinkedTopic.Builder>();
         for (var entry : command.getEntriesList()) {
             var topic = find(entry.getTopicId(), image);

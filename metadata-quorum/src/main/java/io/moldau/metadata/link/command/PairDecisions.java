@@ -54,6 +54,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             case RECORD_STATE -> PairStateDecisions.record(link, change, image);
             case BEGIN_REWINDS -> new RewindDecisions(image).begin(link, change);
             case UNANSWERED -> recordUnanswered();
+            case RECORD_CONTACT -> recordContact();
             case SCHEMAS ->
                     CopiedSchemaDecisions.decide(change.getSchemas(), own().getRole(), image);
             case ADVANCE_FAILBACK ->
@@ -79,6 +80,12 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         return Pairs.isFencedBy(own(), peer)
                 ? put(inRole(informed, PairRole.FENCED, peer.getEpoch()), demoted())
                 : put(informed, image);
+    }
+
+    private Decision recordContact() {
+        var recorded = link.toBuilder();
+        recorded.getPairBuilder().setContact(change.getRecordContact());
+        return put(recorded, image);
     }
 
     private Decision recordUnanswered() {

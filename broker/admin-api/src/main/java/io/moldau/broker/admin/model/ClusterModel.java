@@ -163,18 +163,22 @@ public final class ClusterModel {
         PAUSED,
         CUTTING_OVER,
         PROMOTED,
-        REVERSING
+        REVERSING,
+        /// The cluster is part of a pair, and not its standby.
+        NOT_STANDBY
     }
 
     /// A cluster link.
     ///
     /// @param source the bootstrap servers of the source
     /// @param condition what `moldau link status` shows as the state
-    /// @param lagRecords of the partitions that have reported
+    /// @param lagRecords null if it is unknown, and in a cluster of a pair that is not the standby;
+    ///   likewise `lagSeconds`
     /// @param problem the first problem of the link or of one of its topics
     /// @param comparison the report of the latest verification or cutover
-    /// @param lagSeconds null until all partitions have reported
     /// @param notices what was left out or lost, and the progress of a cutover
+    /// @param lastLagRecords what an unknown lag was at most `lagAgeSeconds` ago
+    /// @param pair null unless the link is that of a standby pair
     public record LinkSummary(
             String name,
             String source,
@@ -182,11 +186,20 @@ public final class ClusterModel {
             LinkCondition condition,
             int topics,
             int failedTopics,
-            @Exact long lagRecords,
+            @Exact @Nullable Long lagRecords,
             @Nullable String problem,
             @Nullable LinkComparison comparison,
             @Nullable Long lagSeconds,
-            List<String> notices) {}
+            List<String> notices,
+            @Exact @Nullable Long lastLagRecords,
+            @Nullable Long lagAgeSeconds,
+            @Nullable PairSummary pair) {}
+
+    /// All fields are null unless the cluster is part of a standby pair.
+    ///
+    /// @param refusal why the cluster accepts no writes; null if it does
+    public record ClusterRole(
+            @Nullable String link, @Nullable String role, @Nullable String refusal) {}
 
     /// @param link null for all links
     public record LinkTopicsRequest(@Nullable String link, PageQuery page) {}
@@ -194,8 +207,9 @@ public final class ClusterModel {
     /// @param state `copying`, `failed`, `promoted`, `reversing`, `reverse_failed`, `returned` or
     ///   `deleted`
     /// @param condition what `moldau link status` shows as the state
-    /// @param lagRecords null until all partitions have reported; likewise `lagSeconds`
+    /// @param lagRecords null if it is unknown; likewise `lagSeconds`
     /// @param lostRecords those that were deleted before they were copied
+    /// @param lastLagRecords what an unknown lag was at most `lagAgeSeconds` ago
     public record LinkTopic(
             String link,
             String topic,
@@ -205,7 +219,9 @@ public final class ClusterModel {
             @Exact @Nullable Long lagRecords,
             @Nullable Long lagSeconds,
             @Exact long lostRecords,
-            @Nullable String problem) {}
+            @Nullable String problem,
+            @Exact @Nullable Long lastLagRecords,
+            @Nullable Long lagAgeSeconds) {}
 
     /// @param topics the number of topics that were selected
     public record LinkComparison(long timeMs, int topics, List<LinkCheck> checks) {}

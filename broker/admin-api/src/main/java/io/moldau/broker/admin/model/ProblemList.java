@@ -352,6 +352,20 @@ public final class ProblemList {
     }
 
     public void checkLink(LinkSummary link) {
+        var pair = link.pair();
+        if (pair != null && !pair.problems().isEmpty()) {
+            add(
+                    pair.role().equals("fenced")
+                            ? ProblemKind.CLUSTER_FENCED
+                            : ProblemKind.STANDBY_FAILING,
+                    null,
+                    "Pair %s: %s %s %s"
+                            .formatted(
+                                    link.name(),
+                                    String.join(" ", pair.problems()),
+                                    pair.nextStep(),
+                                    pair.nextCommand()));
+        }
         if (link.problem() != null) {
             add(
                     LINK_FAILING,

@@ -28,6 +28,7 @@ import io.moldau.broker.admin.model.ClusterModel.BalancerSummary;
 import io.moldau.broker.admin.model.ClusterModel.Client;
 import io.moldau.broker.admin.model.ClusterModel.ClientUsage;
 import io.moldau.broker.admin.model.ClusterModel.ClientUsageRequest;
+import io.moldau.broker.admin.model.ClusterModel.ClusterRole;
 import io.moldau.broker.admin.model.ClusterModel.InvalidProducer;
 import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopic;
@@ -166,6 +167,10 @@ public final class ApiRoutes {
             route("PUT /balancer", PauseBalancerRequest.class, Empty.class)
                     .summary("Pauses or resumes the balancer")
                     .requires(new Permission.ByHandler("ALTER on the cluster"));
+    public static final ApiRoute<Empty, ClusterRole> CLUSTER_ROLE =
+            route("GET /cluster/role", Empty.class, ClusterRole.class)
+                    .summary("Returns the cluster's role in a standby pair")
+                    .requires(new Permission.ByHandler("Any user"));
     public static final ApiRoute<PageQuery, Page<LinkSummary>> LINKS =
             list("GET /links", PageQuery.class, LinkSummary.class)
                     .summary("Lists the cluster links")

@@ -2,6 +2,7 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.ClusterModel.CheckResult;
+import io.moldau.broker.admin.model.ClusterModel.ClusterRole;
 import io.moldau.broker.admin.model.ClusterModel.LinkCheck;
 import io.moldau.broker.admin.model.ClusterModel.LinkComparison;
 import io.moldau.broker.admin.model.ClusterModel.LinkState;
@@ -9,19 +10,20 @@ import io.moldau.broker.admin.model.ClusterModel.LinkSummary;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopic;
 import io.moldau.broker.admin.model.ClusterModel.LinkTopicsRequest;
 import io.moldau.broker.admin.model.Page;
+import io.moldau.broker.admin.model.PairSummary;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.link.report.Acceptance;
 import io.moldau.broker.link.report.Comparisons;
 import io.moldau.broker.link.report.LinkProgress;
+import io.moldau.broker.link.report.PairStatus;
 import io.moldau.broker.link.report.Verdict;
 import io.moldau.env.Clock;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.PartitionImage;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.WriteRefusal;
 import io.moldau.proto.link.Comparison;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -30,6 +32,7 @@ final class LinkResource {
     private LinkResource() {}
 
     static void register(ApiHandlers handlers, Clock clock) {
+        handlers.on(ApiRoutes.CLUSTER_ROLE, (call, _) -> roleOf(call.image()));
         handlers.on(
                 ApiRoutes.LINKS,
                 (call, query) ->
@@ -43,27 +46,22 @@ final class LinkResource {
                 (call, request) -> topics(call.image(), request, clock.wallMs()));
     }
 
-    static List<LinkSummary> links(ClusterImage image, long nowMs) {
-        return image.links().links().values().stream()
-                .map(link -> summary(progressOf(link, image, nowMs)))
-                .toList();
+    /// Any client that tries to write learns as much.
+    private static ClusterRole roleOf(ClusterImage image) {
+        var link = image.links().pairLink();
+        if (link == null) {
+            return new ClusterRole(null, null, null);
+        }
+        return new ClusterRole(
+                link.getName(),
+                JsonType.nameOf(link.getPair().getOwn().getRole()),
+                image.links().acceptsWrites() ? null : WriteRefusal.of(link).message());
     }
 
-    private static LinkProgress progressOf(Link link, ClusterImage image, long nowMs) {
-        var shown = new ArrayList<LinkedTopic>();
-        for (var linked : image.links().topicsOf(link.getName())) {
-            var topic = image.topic(linked.getName());
-            shown.add(
-                    topic == null
-                            ? linked
-                            : Links.forDisplay(
-                                    linked,
-                                    topic.partitions().size(),
-                                    i ->
-                                            topic.partitions().get(i).leader()
-                                                    != PartitionImage.NO_LEADER));
-        }
-        return new LinkProgress(link, shown, nowMs);
+    static List<LinkSummary> links(ClusterImage image, long nowMs) {
+        return image.links().links().values().stream()
+                .map(link -> summary(LinkProgress.of(link, image, nowMs)))
+                .toList();
     }
 
     private static Page<LinkTopic> topics(
@@ -72,7 +70,7 @@ final class LinkResource {
                 image.links().links().values().stream()
                         .filter(link ->
                                 request.link() == null || request.link().equals(link.getName()))
-                        .map(link -> progressOf(link, image, nowMs))
+                        .map(link -> LinkProgress.of(link, image, nowMs))
                         .flatMap(all ->
                                 all.topics().stream().map(topic -> describe(topic, all.of(topic))))
                         .toList();
@@ -90,7 +88,9 @@ final class LinkResource {
                 progress.lagRecords(),
                 progress.lagSeconds(),
                 topic.getLostRecords(),
-                progress.firstTopicProblem().orElse(null));
+                progress.firstTopicProblem().orElse(null),
+                progress.lastLagRecords(),
+                progress.lagAgeSeconds());
     }
 
     private static LinkSummary summary(LinkProgress progress) {
@@ -99,11 +99,11 @@ final class LinkResource {
         return new LinkSummary(
                 link.getName(),
                 link.getSettings().getBootstrapServers(),
-                stateOf(link, progress.topics()),
+                progress.hasLag() ? stateOf(link, progress.topics()) : LinkState.NOT_STANDBY,
                 progress.condition(),
                 progress.topics().size(),
                 progress.failedTopics(),
-                progress.reportedLagRecords(),
+                progress.lagRecords(),
                 problem.isEmpty()
                         ? progress.firstTopicProblem()
                                 .or(() ->
@@ -113,7 +113,14 @@ final class LinkResource {
                         : problem,
                 link.hasComparison() ? reportOf(link.getComparison()) : null,
                 progress.lagSeconds(),
-                progress.notices());
+                progress.notices(),
+                progress.lastLagRecords(),
+                progress.lagAgeSeconds(),
+                link.hasPair() ? pairOf(new PairStatus(progress)) : null);
+    }
+
+    private static PairSummary pairOf(PairStatus status) {
+        return PairSummary.of(status, status.ownAddress());
     }
 
     private static LinkComparison reportOf(Comparison comparison) {

@@ -2,6 +2,7 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.ProblemList;
+import io.moldau.env.Clock;
 
 /// Finds the problems of one feature in the whole cluster.
 public interface ProblemSource {
@@ -15,8 +16,8 @@ public interface ProblemSource {
                 problems.checkRestores(() -> BalancerResource.blockedMoves(call));
     }
 
-    static ProblemSource failingLinks() {
-        // The problems do not depend on the time.
-        return (call, problems) -> LinkResource.links(call.image(), 0).forEach(problems::checkLink);
+    static ProblemSource failingLinks(Clock clock) {
+        return (call, problems) ->
+                LinkResource.links(call.image(), clock.wallMs()).forEach(problems::checkLink);
     }
 }

@@ -16,7 +16,17 @@ public enum LinkCondition {
     PROMOTED,
     REVERSING,
     RETURNING,
-    RETURNED;
+    RETURNED,
+    /// This cluster is the primary of a pair.
+    PRIMARY,
+    /// A standby does not copy until the other cluster has become the primary.
+    WAITING,
+    /// A switchover is in progress.
+    SWITCHING,
+    /// The other cluster of the pair was promoted, and this one needs a failback.
+    FENCED,
+    /// A failback saves and removes the records that only this cluster has.
+    REJOINING;
 
     public String displayName() {
         return name().toLowerCase(Locale.ROOT);

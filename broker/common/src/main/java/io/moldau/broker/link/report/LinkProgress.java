@@ -1,9 +1,13 @@
 package io.moldau.broker.link.report;
 
 import io.moldau.broker.text.NameLists;
+import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.link.LinkDisplay;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.Progress;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,9 +22,16 @@ import org.jspecify.annotations.Nullable;
 /// The condition and the progress of some topics of a link. The commands and the admin API only
 /// display what this class computes.
 ///
+/// A lag is either current or unknown; [LinkDisplay] decides that for each partition.
+///
 /// @param nowMs the cluster's wall-clock time
 @NullMarked
 public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
+    public static LinkProgress of(Link stored, ClusterImage image, long nowMs) {
+        var display = new LinkDisplay(stored, image, nowMs);
+        return new LinkProgress(display.link(), display.topics(), nowMs);
+    }
+
     /// Returns the progress of one of the topics.
     public LinkProgress of(LinkedTopic topic) {
         return new LinkProgress(link, List.of(topic), nowMs);
@@ -44,6 +55,9 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
 
     /// Returns the condition that needs the most attention.
     public LinkCondition condition() {
+        if (link.hasPair() && (!Pairs.mayCopy(link) || link.hasCutover())) {
+            return conditionOfRole();
+        }
         if (any(topic -> Links.isInCutover(link, topic))) {
             return link.getCutover().getToSource()
                     ? LinkCondition.RETURNING
@@ -66,6 +80,25 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
         return any(Links::isReversed) && !any(Links::isCopy)
                 ? LinkCondition.REVERSING
                 : LinkCondition.COPYING;
+    }
+
+    private LinkCondition conditionOfRole() {
+        if (link.hasCutover() || link.getPair().hasHandover()) {
+            return LinkCondition.SWITCHING;
+        }
+        return switch (link.getPair().getOwn().getRole()) {
+            case PRIMARY -> LinkCondition.PRIMARY;
+            case PROMOTING -> LinkCondition.PROMOTING;
+            case FENCED -> LinkCondition.FENCED;
+            case REJOINING -> LinkCondition.REJOINING;
+            case STANDBY, UNRECOGNIZED ->
+                    link.getPaused() ? LinkCondition.PAUSED : LinkCondition.WAITING;
+        };
+    }
+
+    /// Returns false in a cluster of a pair that is not the standby.
+    public boolean hasLag() {
+        return !link.hasPair() || Pairs.is(link, PairRole.STANDBY);
     }
 
     public int failedTopics() {
@@ -101,7 +134,10 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
         return problems;
     }
 
-    private static String remedyFor(LinkedTopic topic) {
+    private String remedyFor(LinkedTopic topic) {
+        if (link.hasPair()) {
+            return "On a standby, delete the topic to copy it again.";
+        }
         return Links.isCopy(topic)
                 ? "Delete the topic here to copy it again if the source still has it, or keep the copy with 'moldau link promote --force --topics'."
                 : "The topic still accepts writes here, and 'moldau link resume' checks it again.";
@@ -110,12 +146,24 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
     /// Returns what was left out or lost, and the progress of a cutover.
     public List<String> notices() {
         var notices = new ArrayList<>(link.getReport().getNoticesList());
-        if (link.hasCutover() && !link.getReport().getWaitingFor().isEmpty()) {
+        var operation = link.hasPair() ? "switchover" : "cutover";
+        var running =
+                link.hasPair()
+                        ? new PairStatus(this).operation()
+                        : link.hasCutover() ? operation : null;
+        if (running != null && !link.getReport().getWaitingFor().isEmpty()) {
             notices.add(
-                    "The cutover is waiting for %s.".formatted(link.getReport().getWaitingFor()));
+                    "The %s is waiting for %s."
+                            .formatted(running, link.getReport().getWaitingFor()));
         } else if (!link.hasCutover() && !link.getResult().getError().isEmpty()) {
             notices.add(
-                    "The last cutover was rolled back: %s.".formatted(link.getResult().getError()));
+                    "The last %s %s: %s."
+                            .formatted(
+                                    operation,
+                                    link.getResult().getOutcomeUnknown()
+                                            ? "had an unknown outcome"
+                                            : "was rolled back",
+                                    link.getResult().getError()));
         }
         notices.addAll(CopyDefects.describe(topics));
         return notices;
@@ -162,9 +210,12 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
         return topics.stream().anyMatch(condition);
     }
 
-    /// Returns false while a topic or a partition's first report is still to come.
+    /// Returns false while a topic is still to come, or the lag of a partition is not current.
     private boolean isKnown() {
-        return (!topics.isEmpty() || link.hasReport() || link.getPromoted())
+        boolean hasListedTopics =
+                link.hasReport() && link.getReport().getProblem().isEmpty() && !link.getPaused();
+        return Pairs.mayCopy(link)
+                && (!topics.isEmpty() || hasListedTopics || link.getPromoted())
                 && partitions().stream().allMatch(Progress::getKnown);
     }
 
@@ -173,9 +224,41 @@ public record LinkProgress(Link link, List<LinkedTopic> topics, long nowMs) {
         return isKnown() ? reportedLagRecords() : null;
     }
 
-    /// Returns the lag of the partitions that have reported.
-    public long reportedLagRecords() {
+    private long reportedLagRecords() {
         return partitions().stream().mapToLong(Links::lagOf).sum();
+    }
+
+    /// Returns what an unknown lag was [#lagAgeSeconds()] ago, or null if there is no such time.
+    public @Nullable Long lastLagRecords() {
+        return lagAgeSeconds() == null ? null : reportedLagRecords();
+    }
+
+    /// Returns for how long the lag has been unknown, at most. Returns null if it is known, or if
+    /// that of a partition never was.
+    public @Nullable Long lagAgeSeconds() {
+        long observedMs =
+                partitions().stream()
+                        .filter(each -> !each.getKnown())
+                        .mapToLong(Progress::getObservedMs)
+                        .min()
+                        .orElse(0);
+        return observedMs == 0 || !hasLag()
+                ? null
+                : Math.ceilDiv(Math.max(0, nowMs - observedMs), 1000);
+    }
+
+    /// Returns the time since the copy last had all records, at most. Unlike the lag, it is known
+    /// while the source is unreachable. Returns null until each partition has reported.
+    @Nullable Long recordsAgeMs() {
+        long completeMs = nowMs;
+        for (var each : partitions()) {
+            if (each.getBehindSinceMs() > 0) {
+                completeMs = Math.min(completeMs, each.getBehindSinceMs());
+            } else if (!each.getKnown()) {
+                completeMs = Math.min(completeMs, each.getObservedMs());
+            }
+        }
+        return completeMs == 0 || (topics.isEmpty() && !isKnown()) ? null : nowMs - completeMs;
     }
 
     /// Returns the sum of the offsets up to which the partitions are in the other cluster.

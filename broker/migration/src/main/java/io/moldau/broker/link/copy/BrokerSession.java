@@ -26,6 +26,9 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerSession.class);
     private static final long IDLE_WAIT_MS = 1_000;
 
+    /// A session that cannot copy reads the end offsets at this interval, so the lag stays known.
+    static final long OBSERVE_INTERVAL_MS = 1_000;
+
     /// A task while this session has it.
     static class Assignment implements SourcePartition {
         final PartitionTask task;
@@ -57,12 +60,14 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
     private final Runnable onReleased;
     private final Thread thread;
     private volatile @Nullable ClusterClient client;
+    private long ranAtMs;
 
     /// @param onReleased wakes the worker
     BrokerSession(CopyContext context, HostPort broker, Runnable onReleased) {
         this.context = context;
         this.broker = broker;
         this.onReleased = onReleased;
+        this.ranAtMs = context.link.nowMs();
         this.thread =
                 Thread.ofPlatform()
                         .name("link-%s-%s".formatted(context.link.name(), broker))
@@ -74,8 +79,9 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
 
     /// Sends the next requests for the partitions. Their order rotates between calls.
     ///
+    /// @param mayCopy false to read only offsets, because the link is paused or throttled
     /// @throws IOException if the connection fails; all tasks are released
-    abstract void runOnce(ClusterClient connection, Link link, List<P> partitions)
+    abstract void runOnce(ClusterClient connection, Link link, List<P> partitions, boolean mayCopy)
             throws IOException;
 
     final void start() {
@@ -98,16 +104,17 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
             long throttleMs = context.throttleMs();
             if (assignments.isEmpty() || link == null) {
                 signal.await(IDLE_WAIT_MS);
-            } else if (throttleMs > 0) {
-                signal.await(Math.min(throttleMs, IDLE_WAIT_MS));
+            } else if (throttleMs > 0 && context.link.nowMs() - ranAtMs < OBSERVE_INTERVAL_MS) {
+                signal.await(Math.min(throttleMs, OBSERVE_INTERVAL_MS));
             } else {
-                runSafely(link);
+                runSafely(link, throttleMs <= 0 && !link.getPaused());
+                ranAtMs = context.link.nowMs();
             }
         }
         closeClient();
     }
 
-    private void runSafely(Link link) {
+    private void runSafely(Link link, boolean mayCopy) {
         try {
             var connection = client;
             if (connection == null) {
@@ -115,7 +122,7 @@ abstract class BrokerSession<P extends BrokerSession.Assignment> {
                 client = connection;
             }
             Collections.rotate(assignments, -1);
-            runOnce(connection, link, assignments);
+            runOnce(connection, link, assignments, mayCopy);
         } catch (IOException e) {
             assignments.forEach(each -> release(each, context.source.describe(e)));
         } catch (RuntimeException | OutOfMemoryError e) {

@@ -98,6 +98,7 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     private record Pending(Copy copy, long sourceEnd, CompletableFuture<Applied> applied) {}
 
     private long nextTopicIdCheckMs;
+    private long nextObservationMs;
     private @Nullable SourceFetch sentAhead;
     private int fetchesUntilSendAhead;
 
@@ -107,6 +108,7 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     CopySession(CopyContext context, HostPort broker, Runnable onReleased) {
         super(context, broker, onReleased);
         nextTopicIdCheckMs = context.link.nowMs();
+        nextObservationMs = nextTopicIdCheckMs;
     }
 
     @Override
@@ -115,7 +117,8 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
     }
 
     @Override
-    void runOnce(ClusterClient client, Link link, List<Copy> partitions) throws IOException {
+    void runOnce(ClusterClient client, Link link, List<Copy> partitions, boolean mayCopy)
+            throws IOException {
         var unvalidated = partitions.stream().filter(copy -> copy.local == null).toList();
         if (!unvalidated.isEmpty()) {
             validate(client, unvalidated);
@@ -130,10 +133,10 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
             checkTopicIds(client, partitions);
         }
         var valid = partitions.stream().filter(copy -> !copy.released).toList();
-        if (link.getPaused()) {
-            observe(client, link, valid);
-        } else {
+        if (mayCopy) {
             fetch(client, link, valid);
+        } else {
+            observe(client, link, valid);
         }
     }
 
@@ -257,7 +260,33 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
                 recordProgress(copy, link, end.offset());
             }
         }
-        signal.await(PAUSED_INTERVAL_MS);
+        if (link.getPaused()) {
+            signal.await(PAUSED_INTERVAL_MS);
+        }
+    }
+
+    /// Reads the source's end offsets of the partitions that are not fetched.
+    private void observeWaiting(ClusterClient client, List<Copy> partitions) throws IOException {
+        long nowMs = context.link.nowMs();
+        if (nowMs - nextObservationMs < 0) {
+            return;
+        }
+        var waiting =
+                partitions.stream()
+                        .filter(Copy::awaitsFollowers)
+                        .filter(copy -> copy.task.progress.stalledMs(nowMs) >= OBSERVE_INTERVAL_MS)
+                        .toList();
+        if (waiting.isEmpty()) {
+            return;
+        }
+        nextObservationMs = nowMs + OBSERVE_INTERVAL_MS;
+        var ends = new SourceOffsets<>(client, broker, waiting).highWatermarks();
+        for (var copy : waiting) {
+            var end = ends.of(copy);
+            if (!end.isError()) {
+                copy.task.progress.updateEnd(end.offset(), nowMs, context.link.clock().wallMs());
+            }
+        }
     }
 
     private void fetch(ClusterClient client, Link link, List<Copy> partitions) throws IOException {
@@ -270,6 +299,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
             } else {
                 ready.add(copy);
             }
+        }
+        if (ready.size() < partitions.size()) {
+            observeWaiting(client, partitions);
         }
         if (ready.isEmpty()) {
             signal.await(SHORT_WAIT_MS);

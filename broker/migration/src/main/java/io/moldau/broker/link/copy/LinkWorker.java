@@ -10,6 +10,7 @@ import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.env.HostPort;
 import io.moldau.env.Tasks;
 import io.moldau.metadata.ClusterImage;
+import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Link;
@@ -47,6 +48,11 @@ public final class LinkWorker implements Runnable {
 
     /// Keeps a command below the size limit of the quorum even if each entry describes a problem.
     private static final int REPORT_ENTRIES_MAX = 1_000;
+
+    /// A node that dies or hangs cannot withdraw its reports, so they expire.
+    private static final long REPORTS_VALID_MS = 15_000;
+
+    private static final long RENEWAL_INTERVAL_MS = 5_000;
 
     private record SessionKey(HostPort broker, boolean isReversed) {}
 
@@ -258,14 +264,20 @@ public final class LinkWorker implements Runnable {
     }
 
     private void reportProgress() {
-        var links = link.image().links();
+        var image = link.image();
+        boolean hasAges = image.supports(FeatureLevel.STANDBY_PAIRS);
         var entries = new ArrayList<ReportProgress.Entry>();
         for (var task : tasks.values()) {
-            var topic = links.topic(task.name().topic());
-            var progress = task.progress.current();
-            if (topic != null
-                    && !task.isCancelled()
-                    && !progress.equals(Links.progressOf(topic, task.name().partition()))) {
+            var topic = image.links().topic(task.name().topic());
+            if (topic == null || task.isCancelled()) {
+                continue;
+            }
+            var stored = Links.progressOf(topic, task.name().partition());
+            var progress =
+                    hasAges
+                            ? task.progress.report(stored, task.leaderEpoch, link.nowMs())
+                            : task.progress.current();
+            if (!progress.equals(stored)) {
                 entries.add(
                         ReportProgress.Entry.newBuilder()
                                 .setTopicId(task.topic.getTopicId())
@@ -275,7 +287,22 @@ public final class LinkWorker implements Runnable {
                                 .build());
             }
         }
-        report = submit(entries);
+        report =
+                hasAges
+                        ? CompletableFuture.allOf(submit(entries), renewReports())
+                        : submit(entries);
+    }
+
+    private CompletableFuture<?> renewReports() {
+        var current = link.link();
+        long untilMs = link.clock().wallMs() + REPORTS_VALID_MS + tasks.size();
+        if (current == null
+                || Math.abs(untilMs - current.getReportsValidUntilMsOrDefault(link.nodeId(), 0))
+                        < RENEWAL_INTERVAL_MS) {
+            return CompletableFuture.completedFuture(null);
+        }
+        var renewal = ReportProgress.newBuilder().putValidUntilMs(link.nodeId(), untilMs);
+        return link.submit(LinkChange.newBuilder().setReportProgress(renewal));
     }
 
     private CompletableFuture<?> submit(List<ReportProgress.Entry> entries) {
@@ -345,6 +372,7 @@ public final class LinkWorker implements Runnable {
                     new LinkedTopicStats(
                             link.name(),
                             task.name().topic(),
+                            task.progress.isLagKnown(nowMs),
                             Links.lagOf(progress),
                             behindSinceMs == 0 ? 0 : Math.max(0, wallMs - behindSinceMs),
                             task.progress.stalledMs(nowMs));

@@ -6,6 +6,7 @@ import io.moldau.proto.link.Progress;
 final class ProgressTracker {
     private static final long RATE_WINDOW_MS = 1_000;
     private static final long WAIT_REPORTED_AFTER_MS = 5_000;
+    private static final long OUTDATED_AFTER_MS = 5_000;
 
     /// The weight of the latest window in the smoothed rate.
     private static final double RATE_WEIGHT = 0.3;
@@ -28,11 +29,21 @@ final class ProgressTracker {
 
     private long targetMs;
 
+    /// When the origin's end offset was last read, in monotonic and in wall-clock time.
+    private long observedAtMs;
+
+    private long observedWallMs;
+
+    /// False before the first reading of this leader, and after a failure.
+    private boolean isObserving;
+
     /// @param reported the last report of any leader
     ProgressTracker(Progress reported, long nowMs) {
         progress = reported.toBuilder();
         healthyAtMs = nowMs;
-        completeUntilMs = reported.getBehindSinceMs();
+        observedWallMs = reported.getObservedMs();
+        completeUntilMs =
+                reported.getBehindSinceMs() > 0 ? reported.getBehindSinceMs() : observedWallMs;
         caughtUpMs = reported.getCaughtUpMs();
     }
 
@@ -53,6 +64,7 @@ final class ProgressTracker {
         updateRate(lag, nowMs);
         updateCaughtUp(start, copied, end, wallMs);
         healthyAtMs = nowMs;
+        onObserved(nowMs, wallMs);
         progress.setKnown(true)
                 .setStartOffset(start)
                 .setCopiedOffset(copied)
@@ -61,6 +73,20 @@ final class ProgressTracker {
                 .setCatchUpRate(lag == 0 || !(rate > 0) ? 0 : Math.round(rate))
                 .setCutoverId(cutoverId)
                 .clearProblem();
+    }
+
+    /// Records the origin's end offset while the copy cannot advance. A problem stays.
+    synchronized void updateEnd(long end, long nowMs, long wallMs) {
+        onObserved(nowMs, wallMs);
+        if (end > progress.getEndOffset()) {
+            progress.setEndOffset(end).setBehindSinceMs(completeUntilMs).setCatchUpRate(0);
+        }
+    }
+
+    private void onObserved(long nowMs, long wallMs) {
+        isObserving = true;
+        observedAtMs = nowMs;
+        observedWallMs = wallMs;
     }
 
     private void updateCaughtUp(long start, long copied, long end, long wallMs) {
@@ -102,18 +128,36 @@ final class ProgressTracker {
     synchronized void onProblem(String problem) {
         if (!problem.isEmpty()) {
             progress.setProblem(problem).setCatchUpRate(0);
+            isObserving = false;
         }
     }
 
     /// Records a problem if there has been no [#update] for a while.
     synchronized void onWaiting(String problem, long nowMs) {
         if (stalledMs(nowMs) > WAIT_REPORTED_AFTER_MS) {
-            onProblem(problem);
+            progress.setProblem(problem).setCatchUpRate(0);
         }
     }
 
     synchronized Progress current() {
         return progress.build();
+    }
+
+    /// Returns true if the origin's end offset has just been read.
+    synchronized boolean isLagKnown(long nowMs) {
+        return progress.getKnown() && isObserving && nowMs - observedAtMs <= OUTDATED_AFTER_MS;
+    }
+
+    /// Returns the progress with its age, or `stored` if only the age has changed.
+    synchronized Progress report(Progress stored, int leaderEpoch, long nowMs) {
+        var report =
+                progress.clone()
+                        .setOutdated(!isLagKnown(nowMs))
+                        .setLeaderEpoch(leaderEpoch)
+                        .setObservedMs(stored.getObservedMs());
+        return report.build().equals(stored)
+                ? stored
+                : report.setObservedMs(observedWallMs).build();
     }
 
     /// Returns the time since the last [#update].

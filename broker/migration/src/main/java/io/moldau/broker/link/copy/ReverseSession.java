@@ -96,14 +96,15 @@ final class ReverseSession extends BrokerSession<ReverseSession.Reverse> {
     }
 
     @Override
-    void runOnce(ClusterClient client, Link link, List<Reverse> partitions) throws IOException {
+    void runOnce(ClusterClient client, Link link, List<Reverse> partitions, boolean mayCopy)
+            throws IOException {
         var requests = new ReverseRequests(client, broker);
         var unknown = partitions.stream().filter(each -> each.next < 0).toList();
         if (!unknown.isEmpty()) {
             synchronize(requests, unknown);
         }
         boolean hasWritten = false;
-        if (!link.getPaused()) {
+        if (mayCopy) {
             plan(active(partitions));
             hasWritten = produce(requests, stillLed(due(partitions, true)));
             hasWritten |= writeMarkers(requests, stillLed(due(partitions, false)));

@@ -5,9 +5,13 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.env.Tasks;
+import io.moldau.proto.link.Contact;
 import io.moldau.proto.link.Link;
+import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairState;
 import io.moldau.proto.link.PeerRequest;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,15 +24,14 @@ public final class PeerMonitor implements Runnable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerMonitor.class);
     private static final long INTERVAL_MS = 1_000;
 
-    /// @param timeMs the wall-clock time of the latest response; 0 if this process has had none
-    /// @param problem why the latest exchange has failed; empty if it has not
-    public record Contact(long timeMs, String problem) {}
+    private static final long RECORD_INTERVAL_MS = 5_000;
 
     private final LinkContext link;
     private final Signal signal = new Signal();
     private volatile @Nullable PeerClient client;
     private volatile PairState announced = PairState.getDefaultInstance();
-    private volatile Contact contact = new Contact(0, "");
+    private volatile Contact contact = Contact.getDefaultInstance();
+    private CompletableFuture<?> recording = CompletableFuture.completedFuture(null);
 
     public PeerMonitor(LinkContext link) {
         this.link = link;
@@ -48,23 +51,50 @@ public final class PeerMonitor implements Runnable {
 
     private void exchange(Link current) {
         announced = current.getPair().getOwn();
+        boolean isController = link.image().controllerId() == link.nodeId();
+        var stored = current.getPair().getContact();
         try {
             long askedMs = link.clock().wallMs();
-            var response = connect(current).ask(link, PeerRequest.newBuilder());
+            var request = PeerRequest.newBuilder().setWantsReport(isController && isDue(current));
+            var response = connect(current).ask(link, request);
             if (!link.gate().isRenewed(current.getPair(), link.clock().wallMs())) {
                 link.gate().renew(askedMs);
             }
             link.observe(response.getState());
-            contact = new Contact(link.clock().wallMs(), "");
+            contact = Contact.newBuilder().setTimeMs(link.clock().wallMs()).build();
+            if (response.hasReport()) {
+                record(current, contact.toBuilder().setReport(response.getReport()));
+            }
         } catch (LinkException e) {
             var problem = String.valueOf(e.getMessage());
-            if (contact.problem().isEmpty() && !signal.isStopped()) {
+            if (contact.getProblem().isEmpty() && !signal.isStopped()) {
                 LOGGER.atWarn()
                         .addKeyValue("link", link.name())
                         .addKeyValue("reason", problem)
                         .log("no contact with the other cluster of the pair; retrying");
             }
-            contact = new Contact(contact.timeMs(), problem);
+            contact = contact.toBuilder().setProblem(problem).build();
+            if (isController && !signal.isStopped() && !problem.equals(stored.getProblem())) {
+                record(current, stored.toBuilder().setProblem(problem));
+            }
+        }
+    }
+
+    private boolean isDue(Link current) {
+        var stored = current.getPair().getContact();
+        return Math.abs(link.clock().wallMs() - stored.getTimeMs()) >= RECORD_INTERVAL_MS
+                || !stored.getProblem().isEmpty()
+                || stored.getTimeMs() < current.getPair().getSinceMs();
+    }
+
+    /// Does not wait, because the exchanges must continue while the quorum is unavailable.
+    private void record(Link current, Contact.Builder latest) {
+        if (recording.isDone()) {
+            var change =
+                    PairChange.newBuilder()
+                            .setEpoch(current.getPair().getOwn().getEpoch())
+                            .setRecordContact(latest);
+            recording = link.submit(LinkChange.newBuilder().setPair(change));
         }
     }
 

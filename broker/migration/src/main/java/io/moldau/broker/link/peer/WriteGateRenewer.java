@@ -81,7 +81,7 @@ public final class WriteGateRenewer implements Runnable {
     private void recordSilence(Link current, long nowMs) {
         long latestMs =
                 Math.max(
-                        Math.max(monitor.contact().timeMs(), current.getPair().getSinceMs()),
+                        Math.max(monitor.contact().getTimeMs(), current.getPair().getSinceMs()),
                         Math.max(recordedMs, current.getPair().getUnansweredMs()));
         if (Pairs.is(current, PairRole.PRIMARY)
                 && Math.abs(nowMs - latestMs) >= RECORD_INTERVAL_MS) {

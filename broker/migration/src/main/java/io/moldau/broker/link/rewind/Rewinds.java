@@ -146,13 +146,9 @@ public final class Rewinds {
                                             .formatted(name));
                 }
             }
-            rewind.getProblemsMap()
-                    .forEach((nodeId, problem) ->
-                            status.problems()
-                                    .add("%s on node %s: %s".formatted(name, nodeId, problem)));
+            status.problems().addAll(RewindTable.problems(rewind, topic.name()));
             if (isCurrent(rewind, current)) {
-                status.savedRecords()
-                        .put(name, rewind.getEarlierSavedRecords() + rewind.getSavedRecords());
+                status.savedRecords().put(name, RewindTable.savedRecords(rewind));
                 if (!isPending && rewind.getStage() == Rewind.Stage.TRUNCATING) {
                     status.truncatedTo().put(name, rewind.getTruncatedTo());
                 }

@@ -69,6 +69,9 @@ public final class LinkController implements Runnable {
     private long nextWaitingReportMs;
     private boolean isFenceRemovalPending;
 
+    /// The requests for a cut that preceded the latest synchronization.
+    private long syncedCutRequests;
+
     public LinkController(
             LinkContext link,
             LogProbes probes,
@@ -76,7 +79,7 @@ public final class LinkController implements Runnable {
         this.node = link;
         this.link = link;
         this.probes = probes;
-        this.failback = new FailbackRun(link, probes, CatchUp::await);
+        this.failback = new FailbackRun(link, probes, CatchUp::awaitCopies);
         this.controllerRole = controllerRole;
         this.topicSync = new TopicSync(link);
         this.stateSync = new StateSync(link, topicSync);
@@ -116,7 +119,7 @@ public final class LinkController implements Runnable {
         if (!current.equals(role)) {
             role = current;
             link = node.as(current);
-            failback = new FailbackRun(link, probes, CatchUp::await);
+            failback = new FailbackRun(link, probes, CatchUp::awaitCopies);
             cuts = null;
             promotion = null;
             topicSync = new TopicSync(link);
@@ -157,7 +160,9 @@ public final class LinkController implements Runnable {
         forgetCutover();
         boolean hasObsoleteFence = !SourceFence.obsolete(link).isEmpty();
         boolean isDue =
-                link.nowMs() - nextSyncMs >= 0 || (hasObsoleteFence && !isFenceRemovalPending);
+                link.nowMs() - nextSyncMs >= 0
+                        || current.getCutRequests() != syncedCutRequests
+                        || (hasObsoleteFence && !isFenceRemovalPending);
         isFenceRemovalPending = hasObsoleteFence;
         if (!hasObsoleteFence && pending.getFencesCount() == 0 && !hasWork(current)) {
             disconnect();
@@ -177,6 +182,7 @@ public final class LinkController implements Runnable {
             nextSyncMs =
                     link.nowMs() + Math.clamp(pauseMs, SYNC_INTERVAL_MS_MIN, SYNC_INTERVAL_MS_MAX);
             report(current, report);
+            syncedCutRequests = current.getCutRequests();
         }
         if (current.hasPair() && hasWork(current) && cuts().isDue(current)) {
             copyCut(current);
@@ -191,6 +197,10 @@ public final class LinkController implements Runnable {
     }
 
     private void copyCut(Link current) {
+        var latest = link.link();
+        if (latest == null || latest.getCutRequests() != syncedCutRequests) {
+            return; // Whoever waits for a cut also expects the primary's other state.
+        }
         boolean hasFailed = false;
         try {
             var cluster = connect(current);

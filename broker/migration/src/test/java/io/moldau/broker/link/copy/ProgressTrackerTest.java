@@ -48,6 +48,30 @@ class ProgressTrackerTest {
     }
 
     @Test
+    void reportChangesOnlyWhenTheEndOffsetIsNoLongerRead() {
+        update(1, 10, 10);
+        var stored = tracker.report(Progress.getDefaultInstance(), 7, HOUR_MS);
+        tracker.update(0, 10, 10, 0, HOUR_MS + 9_000, HOUR_MS + 9_000);
+
+        assertThat(tracker.report(stored, 7, HOUR_MS + 10_000)).isEqualTo(stored);
+        var late = tracker.report(stored, 7, HOUR_MS + 20_000);
+        assertThat(late.getOutdated()).isTrue();
+        assertThat(late.getObservedMs()).isEqualTo(HOUR_MS + 9_000);
+    }
+
+    @Test
+    void partitionThatWaitsForFollowersKeepsItsProblemAndKnowsItsLag() {
+        update(1, 10, 10);
+        tracker.onWaiting("followers", 2 * HOUR_MS);
+
+        tracker.updateEnd(510, 2 * HOUR_MS, 2 * HOUR_MS);
+
+        assertThat(tracker.isLagKnown(2 * HOUR_MS)).isTrue();
+        assertThat(tracker.current().getEndOffset()).isEqualTo(510);
+        assertThat(tracker.current().getProblem()).isEqualTo("followers");
+    }
+
+    @Test
     void idlePartitionHasNothingNewToReport() {
         update(1, 10, 10);
         var reported = tracker.current();

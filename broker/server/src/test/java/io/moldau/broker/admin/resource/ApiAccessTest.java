@@ -105,6 +105,7 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.LINK_TOPICS, new LinkTopicsRequest(null, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.MOVES, FIRST_PAGE),
                     new Sample<>(ApiRoutes.LINKS, FIRST_PAGE),
+                    new Sample<>(ApiRoutes.CLUSTER_ROLE, new Empty()),
                     new Sample<>(ApiRoutes.BALANCER, new Empty()),
                     new Sample<>(ApiRoutes.PAUSE_BALANCER, new PauseBalancerRequest(true)),
                     new Sample<>(ApiRoutes.CLIENTS, FIRST_PAGE),

@@ -156,7 +156,7 @@ class DeposedLeaderTest {
             if (assignment.released) {
                 assign();
             }
-            session.runOnce(client, link, List.of(assignment));
+            session.runOnce(client, link, List.of(assignment), !link.getPaused());
         }
 
         void close() {

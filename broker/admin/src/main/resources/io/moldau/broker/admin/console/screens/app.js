@@ -13,7 +13,7 @@ import { BrokerSettingsScreen } from "./broker-settings.js";
 import { FinderDialog } from "./finder.js";
 import { GroupScreen } from "./group.js";
 import { GroupsScreen } from "./groups.js";
-import { LinkScreen, LinksScreen } from "./links.js";
+import { LinkScreen, LinksScreen, RoleNotice } from "./links.js";
 import { LoginScreen } from "./login.js";
 import { OverviewScreen } from "./overview.js";
 import { RecordsScreen } from "./records.js";
@@ -72,7 +72,7 @@ function Screen({ segments: [section, name, tab] }) {
     case "overview":
       return h(OverviewScreen, null);
     case "links":
-      return name ? h(LinkScreen, { name, tab: tab ?? "topics" }) : h(LinksScreen, null);
+      return name ? h(LinkScreen, { name, tab }) : h(LinksScreen, null);
     case "settings":
       return h(BrokerSettingsScreen, { node: name ?? "" });
     case "topics":
@@ -158,7 +158,7 @@ function Shell({ session, onLogout }) {
         session.loginRequired && iconAction("logout", "Log out", onLogout),
       ),
     ),
-    main({ ref: content, tabIndex: -1 }, h(Screen, { key: page, segments })),
+    main({ ref: content, tabIndex: -1 }, h(RoleNotice, null), h(Screen, { key: page, segments })),
     h(Overlays, null),
   );
 }

@@ -1,6 +1,6 @@
 import { Fragment, h } from "preact";
 import { a, div, li, p, span, ul } from "../lib/dom.js";
-import { count, localTime, plural, words } from "../lib/format.js";
+import { count, duration, localTime, plural, words } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
 import { href } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
@@ -40,9 +40,20 @@ const CHECK_COLUMNS = [
 ];
 
 /** @param {Api.LinkSummary | Api.LinkTopic} copy */
-function stateBadge({ condition, problem }) {
-  const needsAttention = condition === "paused" || problem;
+function stateBadge(copy) {
+  const { condition } = copy;
+  const needsAttention = condition === "paused" || problemsOf(copy).length > 0;
   return badge(words(condition), condition === "failed" ? "critical" : needsAttention ? "warning" : "info");
+}
+
+/** @param {Api.LinkSummary | Api.LinkTopic} copy */
+function problemsOf(copy) {
+  return [...(("pair" in copy && copy.pair?.problems) || []), ...(copy.problem === null ? [] : [copy.problem])];
+}
+
+/** @param {number | null} seconds an upper bound */
+function age(seconds) {
+  return seconds === 0 ? "0 s" : duration(seconds === null ? null : seconds * 1000);
 }
 
 /** @param {Api.LinkSummary} link */
@@ -56,8 +67,8 @@ function resultBadge({ comparison }) {
 }
 
 /** @param {Api.LinkSummary | Api.LinkTopic} copy */
-function lagOf({ lagRecords, lagSeconds }) {
-  return count(lagSeconds === null ? null : lagRecords);
+function lagOf({ lagRecords, lagAgeSeconds }) {
+  return lagAgeSeconds === null ? count(lagRecords) : `Unknown for ${age(lagAgeSeconds)}`;
 }
 
 /** @type {import("../ui/table.js").Column<Api.LinkTopic>[]} */
@@ -83,16 +94,32 @@ const TOPIC_COLUMNS = [
 const LINK_COLUMNS = [
   { label: "Link", cell: (link) => a({ class: "name", href: href("links", link.name) }, text(link.name)) },
   { label: "Source", style: "optional", cell: (link) => mono(link.source) },
+  { label: "Role", cell: (link) => text(link.pair && words(link.pair.role)) },
   { label: "State", cell: stateBadge },
   {
     label: "Topics",
     style: "number",
-    cell: (link) => count(link.topics) + (link.failedTopics > 0 ? `, ${link.failedTopics} failed` : ""),
+    cell: (link) =>
+      count(link.state === "not_standby" ? null : link.topics) +
+      (link.failedTopics > 0 ? `, ${link.failedTopics} failed` : ""),
   },
   { label: "Lag", style: "number", cell: lagOf },
   { label: "Last comparison", style: "optional", cell: resultBadge },
-  { label: "Problem", style: "wide", cell: (link) => text(link.problem) },
+  { label: "Problem", style: "wide", cell: (link) => text(problemsOf(link)[0] ?? null) },
 ];
+
+/** Says on every page that this cluster accepts no writes. */
+export function RoleNotice() {
+  const { data } = useApi("GET /cluster/role", {});
+  return data?.refusal && data.link
+    ? notice(
+        data.role === "fenced" ? "critical" : "info",
+        text(data.refusal),
+        " ",
+        a({ href: href("links", data.link) }, "Show the pair"),
+      )
+    : null;
+}
 
 /** The overview's list of the cluster links. */
 export function Links() {
@@ -157,39 +184,98 @@ const NEXT_STEPS = {
   failed: ["To see each problem and its remedy, run:", "status"],
 };
 
+/** @type {import("../ui/table.js").Column<Api.CopiedState>[]} */
+const COPY_COLUMNS = [
+  { label: "State", cell: (copy) => (copy.kind === "acls" ? "ACLs" : words(copy.kind)) },
+  {
+    label: "Age, at most",
+    style: "number",
+    cell: (copy) => (copy.ageSeconds === null ? "No copy" : age(copy.ageSeconds)),
+  },
+];
+
+/** @param {Api.PairSummary} pair */
+function pairFacts(pair) {
+  return [
+    pair.operation && notice("info", `A ${pair.operation} is in progress.`),
+    stats([
+      ["This cluster", words(pair.role), `epoch ${pair.epoch}`],
+      ["Other cluster", words(pair.peerRole ?? "unknown")],
+      [
+        "Last contact",
+        pair.contactAgeSeconds === null ? "None" : `${age(pair.contactAgeSeconds)} ago`,
+        pair.contactProblem && text(pair.contactProblem),
+      ],
+      ["Age of the copy", pair.copyAgeSeconds === null ? "Not complete" : age(pair.copyAgeSeconds)],
+      ["Saved records", count(pair.savedRecords), pair.savedRecords > 0 && "moldau strays export prints them"],
+    ]),
+    titled("Next step", p("muted", pair.nextStep), commandLine(pair.nextCommand)),
+  ];
+}
+
+/** @param {Api.PairSummary} pair */
+function copies(pair) {
+  return div(
+    "card list",
+    dataTable("Copied state", COPY_COLUMNS, pair.copies),
+    div("toolbar", `Not copied: ${pair.notCopied.join(", ")}.`),
+  );
+}
+
 /**
  * @param {Api.LinkSummary} link
- * @param {string} tab
+ * @param {string | undefined} requested the tab
  */
-function content(link, tab) {
-  const next = NEXT_STEPS[link.condition];
+function content(link, requested) {
+  const { pair, name } = link;
+  const hasLag = link.state !== "not_standby";
+  const tab = requested ?? (pair ? "copy" : "topics");
+  const next = !pair && NEXT_STEPS[link.condition];
+  const problems = problemsOf(link);
+  /** @type {[string, string, string][]} */
+  const entries = [["comparison", "Comparison", href("links", name, "comparison")]];
+  if (hasLag) {
+    entries.unshift(["topics", "Topics", pair ? href("links", name, "topics") : href("links", name)]);
+  }
+  if (pair) {
+    entries.unshift(["copy", "Standby's copy", href("links", name)]);
+  }
   return [
-    link.problem && notice("warning", text(link.problem)),
+    problems.length > 0 &&
+      notice(
+        "warning",
+        problems.map((each) => p(null, text(each))),
+      ),
     link.notices.length > 0 &&
       notice(
         "info",
         link.notices.map((each) => p(null, text(each))),
       ),
-    stats([
-      ["Topics", count(link.topics), link.failedTopics > 0 && `${count(link.failedTopics)} failed`],
-      ["Lag", lagOf(link), "records"],
-      ["Time lag", lagTime(link.lagSeconds)],
-      ["Last comparison", resultBadge(link)],
-    ]),
-    tabs(tab, [
-      ["topics", "Topics", href("links", link.name)],
-      ["comparison", "Comparison", href("links", link.name, "comparison")],
-    ]),
-    tab === "comparison" ? lastComparison(link) : topics(link),
+    pair && pairFacts(pair),
+    hasLag &&
+      stats([
+        ["Topics", count(link.topics), link.failedTopics > 0 && `${count(link.failedTopics)} failed`],
+        ["Lag", lagOf(link), link.lastLagRecords === null ? "records" : `${count(link.lastLagRecords)} records before`],
+        ["Time lag", lagTime(link.lagSeconds)],
+        ["Last comparison", resultBadge(link)],
+      ]),
+    tabs(tab, entries),
+    tab === "comparison" ? lastComparison(link) : pair && tab === "copy" ? copies(pair) : topics(link),
     next && titled("Next step", p("muted", next[0]), commandLine(moldau(`link ${next[1]}`, [link.name]))),
   ];
 }
 
-/** @param {{name: string, tab: string}} props */
+/** @param {{name: string, tab: string | undefined}} props */
 export function LinkScreen({ name, tab }) {
   const { data, error } = useApi("GET /links", { search: name }, 3000);
   const link = data?.items.find((each) => each.name === name);
-  const detail = link && div("badges", stateBadge(link), span(null, "Cluster link from ", mono(link.source)));
+  const detail =
+    link &&
+    div(
+      "badges",
+      stateBadge(link),
+      span(null, link.pair ? "Standby pair with " : "Cluster link from ", mono(link.source)),
+    );
   return h(
     Fragment,
     null,
