@@ -113,8 +113,12 @@ class RewindClusterTest {
         change(PairChange.newBuilder().setBeginFailback(PairChange.Step.getDefaultInstance()));
     }
 
+    /// Does not wait for the partitions that have no leader.
     private static void promote() throws Exception {
-        change(PairChange.newBuilder().setBeginPromotion(PairChange.Step.getDefaultInstance()));
+        change(
+                PairChange.newBuilder()
+                        .setBeginPromotion(PairChange.Step.getDefaultInstance())
+                        .setKeepsRecords(true));
         until(() -> Pairs.is(link().requireLink(), PairRole.PRIMARY));
     }
 
