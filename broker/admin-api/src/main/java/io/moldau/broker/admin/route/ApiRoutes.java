@@ -170,7 +170,7 @@ public final class ApiRoutes {
     public static final ApiRoute<Empty, ClusterRole> CLUSTER_ROLE =
             route("GET /cluster/role", Empty.class, ClusterRole.class)
                     .summary("Returns the cluster's role in a standby pair")
-                    .requires(new Permission.ByHandler("Any user"));
+                    .requires(DESCRIBE_CLUSTER);
     public static final ApiRoute<PageQuery, Page<LinkSummary>> LINKS =
             list("GET /links", PageQuery.class, LinkSummary.class)
                     .summary("Lists the cluster links")

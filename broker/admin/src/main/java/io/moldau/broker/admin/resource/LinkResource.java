@@ -46,7 +46,6 @@ final class LinkResource {
                 (call, request) -> topics(call.image(), request, clock.wallMs()));
     }
 
-    /// Any client that tries to write learns as much.
     private static ClusterRole roleOf(ClusterImage image) {
         var link = image.links().pairLink();
         if (link == null) {
