@@ -198,6 +198,8 @@ const COPY_COLUMNS = [
 function pairFacts(pair) {
   return [
     pair.operation && notice("info", `A ${pair.operation} is in progress.`),
+    pair.savedRecords > 0 &&
+      notice("info", `This cluster has saved ${plural(pair.savedRecords, "record")}; see moldau strays export.`),
     stats([
       ["This cluster", words(pair.role), `epoch ${pair.epoch}`],
       ["Other cluster", words(pair.peerRole ?? "unknown")],
@@ -207,7 +209,6 @@ function pairFacts(pair) {
         pair.contactProblem && text(pair.contactProblem),
       ],
       ["Age of the copy", pair.copyAgeSeconds === null ? "Not complete" : age(pair.copyAgeSeconds)],
-      ["Saved records", count(pair.savedRecords), pair.savedRecords > 0 && "moldau strays export prints them"],
     ]),
     titled("Next step", p("muted", pair.nextStep), commandLine(pair.nextCommand)),
   ];
