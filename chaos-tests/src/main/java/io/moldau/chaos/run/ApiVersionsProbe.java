@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -13,7 +14,11 @@ import java.util.concurrent.locks.LockSupport;
 public final class ApiVersionsProbe {
     private static final int TIMEOUT_MS = 2_000;
     private static final long BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final int REQUEST_BYTES = 10;
+
+    /// A standby responds only to administrators.
+    private static final byte[] CLIENT_ID = "moldau-probe".getBytes(StandardCharsets.UTF_8);
+
+    private static final int REQUEST_BYTES = 10 + CLIENT_ID.length;
     private static final short API_VERSIONS = 18;
     private static final int CORRELATION_ID = 7;
 
@@ -49,6 +54,6 @@ public final class ApiVersionsProbe {
                 .putShort(API_VERSIONS)
                 .putShort((short) 0)
                 .putInt(CORRELATION_ID);
-        return frame.putShort((short) -1).array(); // Null client id.
+        return frame.putShort((short) CLIENT_ID.length).put(CLIENT_ID).array();
     }
 }
