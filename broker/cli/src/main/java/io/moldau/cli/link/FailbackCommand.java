@@ -45,10 +45,11 @@ final class FailbackCommand extends NamedLinkCommand {
     void run(LinkClient cluster) throws Exception {
         var before = describe(cluster);
         if (Pairs.is(before, PairRole.STANDBY) && !Pairs.isFailingBack(before)) {
-            printLast(send(cluster, Action.DESCRIBE));
+            printLast(cluster, send(cluster, Action.DESCRIBE));
         } else if (dryRun) {
             var failback = send(cluster, Action.DRY_RUN).getFailback();
             print(
+                    cluster,
                     "planned",
                     failback,
                     Pairs.isFailingBack(describe(cluster))
@@ -57,6 +58,7 @@ final class FailbackCommand extends NamedLinkCommand {
         } else {
             await(cluster, send(cluster, Action.BEGIN).getFailback().getEpoch());
             print(
+                    cluster,
                     "complete",
                     send(cluster, Action.DESCRIBE).getFailback(),
                     "This cluster is the standby and has caught up. To make it the primary, run: moldau link switchover %s -b %s"
@@ -73,7 +75,7 @@ final class FailbackCommand extends NamedLinkCommand {
                 request().setFailback(FailbackRequest.newBuilder().setAction(action)));
     }
 
-    private void printLast(LinkResponse response) {
+    private void printLast(LinkClient cluster, LinkResponse response) {
         var message = "This cluster is already the standby.";
         if (response.hasFailback()) {
             var time = Instant.ofEpochMilli(response.getFailback().getRequestedMs());
@@ -84,11 +86,11 @@ final class FailbackCommand extends NamedLinkCommand {
             session().out().println(message);
             return;
         }
-        print("standby", response.getFailback(), message);
+        print(cluster, "standby", response.getFailback(), message);
     }
 
-    private void print(String state, Failback failback, String message) {
-        var output = new FailbackOutput(failback);
+    private void print(LinkClient cluster, String state, Failback failback, String message) {
+        var output = new FailbackOutput(failback, cluster.bootstrapServers());
         if (asJson()) {
             printJson(output.asObject(name(), state));
         } else {
@@ -98,6 +100,7 @@ final class FailbackCommand extends NamedLinkCommand {
     }
 
     private void await(LinkClient cluster, long epoch) throws InterruptedException {
+        cluster.onBegun("failback");
         var line = new ProgressLine(session());
         long healthyAtNanos = System.nanoTime();
         try {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
 
 /// Formats the plan or the report of a failback.
 @NullMarked
-record FailbackOutput(Failback failback) {
+record FailbackOutput(Failback failback, String address) {
     private static final int EXPORTS_SHOWN_MAX = 10;
 
     private FailbackPlan plan() {
@@ -56,8 +56,8 @@ record FailbackOutput(Failback failback) {
         if (plan().getReplacedCount() > 0) {
             out.println(
                     isSaved()
-                            ? "The primary's state has replaced this:"
-                            : "The primary's state replaces this:");
+                            ? "Only this cluster had the following. Schemas were added to the primary, and the rest was replaced:"
+                            : "Only this cluster has the following. Schemas are added to the primary, and the rest is replaced:");
             plan().getReplacedList().forEach(line -> out.println("- " + Table.printable(line)));
             printOmitted(session, plan().getOmittedReplaced(), "item");
             out.println("");
@@ -97,7 +97,7 @@ record FailbackOutput(Failback failback) {
     private List<String> exports() {
         return plan().getPartitionsList().stream()
                 .filter(each -> isSaved() && each.getRecords() > 0)
-                .map(each -> "moldau strays export " + each.getTopic())
+                .map(each -> "moldau strays export %s -b %s".formatted(each.getTopic(), address))
                 .distinct()
                 .toList();
     }

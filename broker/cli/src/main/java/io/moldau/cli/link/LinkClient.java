@@ -21,6 +21,7 @@ final class LinkClient implements AutoCloseable {
 
     private final EnvelopeClient client;
     private final String bootstrapServers;
+    private String begunOperation = "";
 
     LinkClient(ClientOptions options) {
         var properties = options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS));
@@ -32,6 +33,11 @@ final class LinkClient implements AutoCloseable {
 
     String bootstrapServers() {
         return bootstrapServers;
+    }
+
+    /// Makes a later loss of the connection say that the cluster completes the operation.
+    void onBegun(String operation) {
+        begunOperation = operation;
     }
 
     /// Sends a request once, to any node.
@@ -83,9 +89,20 @@ final class LinkClient implements AutoCloseable {
         });
     }
 
-    private static LinkResponse retry(EnvelopeClient.Attempt<LinkResponse> attempt)
+    private LinkResponse retry(EnvelopeClient.Attempt<LinkResponse> attempt)
             throws InterruptedException {
-        return checked(EnvelopeClient.retry(attempt, LinkResponse::getRetriable));
+        LinkResponse response;
+        try {
+            response = EnvelopeClient.retry(attempt, LinkResponse::getRetriable);
+        } catch (CliException e) {
+            throw begunOperation.isEmpty()
+                    ? e
+                    : new CliException(
+                            e.exitStatus(),
+                            "%s The %s has begun, and continues when the cluster runs; repeat the command to follow it."
+                                    .formatted(e.getMessage(), begunOperation));
+        }
+        return checked(response);
     }
 
     private static LinkResponse checked(LinkResponse response) {

@@ -35,13 +35,15 @@ final class PairPromotion {
     private record Row(String topic, int partition, PartitionPromotion result) {}
 
     private final Link link;
+    private final String address;
     private final List<LinkedTopic> topics;
     private final List<Row> setAside = new ArrayList<>();
 
     /// The partitions that may have parts of transactions.
     private final List<String> kept = new ArrayList<>();
 
-    private PairPromotion(LinkResponse described) {
+    private PairPromotion(LinkResponse described, String address) {
+        this.address = address;
         link = described.getLinks(0);
         topics = described.getTopicsList();
         for (var topic : topics) {
@@ -59,6 +61,7 @@ final class PairPromotion {
     /// Waits until the cluster is the primary.
     static PairPromotion await(LinkClient cluster, String name, long timeoutMs, CliSession session)
             throws InterruptedException {
+        cluster.onBegun("promotion");
         long startNanos = System.nanoTime();
         var progress = new ProgressLine(session);
         var link = cluster.describe(name, false).getLinks(0);
@@ -92,11 +95,11 @@ final class PairPromotion {
                     "The other cluster was promoted too, so this one accepts no writes; see 'moldau link status %s'."
                             .formatted(name));
         }
-        return new PairPromotion(cluster.describe(name, true));
+        return new PairPromotion(cluster.describe(name, true), cluster.bootstrapServers());
     }
 
     private static String describeProblem(String problem) {
-        return "The promotion is waiting: %s. To open the cluster anyway, repeat the command with --accept transactions; a transaction may then be incomplete."
+        return "The promotion is waiting: %s. Only if that cannot be resolved, repeat the command with --accept transactions; a transaction may then be incomplete."
                 .formatted(problem.replaceFirst("\\.$", ""));
     }
 
@@ -139,7 +142,7 @@ final class PairPromotion {
                     "This cluster was fenced, and continues with its own records. What the other one has accepted since is missing here.");
         }
         notices.add(
-                "Restart the transactional producers: no transaction of the former primary continues here.");
+                "Restart the transactional producers, because no transaction of the former primary continues here, and librdkafka's idempotent ones, which fail if their records are missing.");
         notices.add(
                 isPeerFenced()
                         ? "The former primary has stopped its writes."
@@ -169,11 +172,12 @@ final class PairPromotion {
         }
         if (!setAside.isEmpty()) {
             notices.add(
-                    "Set aside %s that followed it in %s. Print them with: moldau strays export %s"
+                    "Set aside %s that followed it in %s. Print them with: moldau strays export %s -b %s"
                             .formatted(
                                     count(savedRecords(), "record"),
                                     count(setAside.size(), "partition"),
-                                    setAside.getFirst().topic()));
+                                    setAside.getFirst().topic(),
+                                    address));
             notices.add(
                     "Restart the consumers that were reading these partitions here: new records take the same offsets.");
         }

@@ -30,6 +30,7 @@ final class SwitchoverCommand extends CutoverCommand {
                         .addAllAcceptedNames(accepted.names())
                         .setTimeoutMs(timeoutMs());
         var begun = cluster.send(request().setSwitchover(switchover));
+        cluster.onBegun("switchover");
         if (begun.getCutoverId() == 0) {
             print(
                     "This cluster is the primary already.",

@@ -132,11 +132,6 @@ record PairSetup(LinkContext link) {
 
     /// Runs in the primary. If only the standby still has the pair, that one continues.
     PeerResponse.Builder join(PeerRequest request) throws LinkException {
-        if (request.getClusterId().equals(link.image().clusterId())) {
-            throw new LinkException(
-                    "Both addresses belong to the cluster %s, but a standby needs a cluster ID of its own."
-                            .formatted(request.getClusterId()));
-        }
         LinkOperations.checkName(link.name());
         var join = request.getJoin();
         var existing = link.link();

@@ -18,7 +18,7 @@ record PromotionOperations(LinkContext link) {
     LinkResponse.Builder promote(Link current, PromoteRequest request) throws LinkException {
         if (!request.getForce() || !request.getTopics().isEmpty()) {
             throw new LinkException(
-                    "The clusters of a pair change their roles only for all topics. Run 'moldau link switchover %1$s', or 'moldau link promote %1$s --force' if the primary is lost."
+                    "This link is a pair. To make this cluster the primary, use 'moldau link switchover %1$s' instead. Only if the primary is lost, use --force without --topics."
                             .formatted(link.name()));
         }
         boolean keepsRecords = request.getAcceptedList().contains(Subject.TRANSACTIONS);

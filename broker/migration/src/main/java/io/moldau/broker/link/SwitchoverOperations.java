@@ -47,7 +47,7 @@ record SwitchoverOperations(LinkContext link) {
                                     .formatted(link.name()));
             case FENCED, REJOINING ->
                     throw new LinkException(
-                            "The other cluster was promoted by force, and this one is not its standby yet. Run 'moldau link failback %s' first."
+                            "The other cluster was promoted by force, and this one is not its standby yet. Run 'moldau link failback %s' in this cluster first."
                                     .formatted(link.name()));
         };
     }

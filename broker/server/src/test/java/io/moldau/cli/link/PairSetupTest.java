@@ -30,6 +30,8 @@ class PairSetupTest {
 
     @Test
     void existingLinkBecomesAPairWithoutCopyingAgain() {
+        assertThat(primary.failure("link create dr --standby --from " + primary.address()))
+                .contains("both name the cluster");
         standby.run("link create dr --from " + primary.address());
         standby.awaitRecords("orders", "0=a");
         var topicId = standby.image().topic("orders").id();

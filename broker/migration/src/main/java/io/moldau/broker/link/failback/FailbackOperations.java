@@ -59,7 +59,7 @@ public record FailbackOperations(LinkContext link, LogProbes probes) {
         var current = link.requireLink();
         if (Pairs.is(current, PairRole.PRIMARY) || Pairs.is(current, PairRole.PROMOTING)) {
             throw new LinkException(
-                    "This cluster is the primary. Run the failback with -b naming the former primary, %s."
+                    "This cluster is the primary, so it needs no failback. If the other cluster is fenced, run the command with -b %s."
                             .formatted(current.getSettings().getBootstrapServers()));
         }
         return current;

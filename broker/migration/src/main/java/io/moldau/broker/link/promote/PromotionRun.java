@@ -96,7 +96,7 @@ public final class PromotionRun {
             awaitLeaders(report, unfinished);
             if (isLate) {
                 report.setProblem(
-                        "the logs of %s are not checked and committed yet: 'moldau health' shows whether replicas are missing"
+                        "the logs of %s are not checked and committed yet: 'moldau cluster health' shows whether replicas are missing"
                                 .formatted(summary(unfinished)));
             }
         }
@@ -104,7 +104,7 @@ public final class PromotionRun {
     }
 
     private static LinkReport.Builder awaitLeaders(LinkReport.Builder report, Set<String> names) {
-        return report.setWaitingFor("the transactions to end in " + summary(names));
+        return report.setWaitingFor("the leaders to check the logs of " + summary(names));
     }
 
     private static Rewinds.Target targetOf(PartitionPromotion plan) {

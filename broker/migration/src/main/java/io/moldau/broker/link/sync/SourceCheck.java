@@ -46,9 +46,15 @@ public final class SourceCheck {
             LinkContext link, SourceConfig config, boolean allowsWeakerProtection, boolean isPair)
             throws LinkException {
         var clusterId = clusterIdOf(config);
+        boolean hasOwnId = clusterId.equals(link.image().clusterId());
+        if (isPair && hasOwnId) {
+            throw new LinkException(
+                    "--from and -b both name the cluster %s. -b must name the new standby, which needs a cluster ID of its own."
+                            .formatted(clusterId));
+        }
         try (var source = new SourceCluster(config)) {
             var check = new SourceCheck(link, source);
-            var partitionCounts = check.checkTopics();
+            var partitionCounts = check.checkTopics(remedyForExistingTopics(isPair, hasOwnId));
             if (!isPair) {
                 check.checkGroups();
                 check.checkAccess();
@@ -64,6 +70,16 @@ public final class SourceCheck {
             }
             return new Result(clusterId, partitionCounts, check.notices);
         }
+    }
+
+    /// A cluster that was imported from the source has its ID.
+    private static String remedyForExistingTopics(boolean isPair, boolean hasOwnId) {
+        if (hasOwnId) {
+            return "The source has this cluster's ID: check that --from and -b name different clusters.";
+        }
+        return isPair
+                ? "A new standby must be empty: check that -b names it, and --from the primary."
+                : "Delete them here, or exclude them with --topics.";
     }
 
     private static boolean canBePrimary(SourceConfig config) {
@@ -106,13 +122,13 @@ public final class SourceCheck {
         }
     }
 
-    private Map<String, Integer> checkTopics() throws LinkException {
+    private Map<String, Integer> checkTopics(String remedy) throws LinkException {
         var names = source.selectedTopics();
         var existing = names.stream().filter(this::existsWithoutThisLink).toList();
         if (!existing.isEmpty()) {
             throw new LinkException(
-                    "These topics already exist in this cluster: %s. Delete them here, or exclude them with --topics."
-                            .formatted(summary(existing)));
+                    "These topics already exist in this cluster: %s. %s"
+                            .formatted(summary(existing), remedy));
         }
         var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
         var topics =
