@@ -11,15 +11,21 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
-/// Handles the clients of a cluster that is not the primary of its pair.
+/// Moves the clients of a pair from a cluster that is not its primary to the one that is.
 ///
 /// To an application, the cluster looks stopped: its connections are closed, already at
 /// ApiVersions. It then finds the primary among its bootstrap servers, as it must after a disaster.
@@ -54,8 +60,12 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
     @Override
     public CompletableFuture<S> handle(RequestContext context, Q request) {
         var link = image.get().links().pairLink();
-        if (link == null || gate.isPrimary(link)) {
+        if (link == null) {
             return handler.handle(context, request);
+        }
+        if (gate.isPrimary(link)) {
+            var response = handler.handle(context, request);
+            return isOfMember(request) ? response.thenApply(PairHandler::withRejoin) : response;
         }
         if (!isServed(context.clientId(), link)) {
             return disconnect(context, link);
@@ -76,6 +86,32 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
                     }
                     return response;
                 });
+    }
+
+    private static boolean isOfMember(ApiMessage request) {
+        return switch (request) {
+            case ConsumerGroupHeartbeatRequestData heartbeat -> heartbeat.memberEpoch() > 0;
+            case ShareGroupHeartbeatRequestData heartbeat -> heartbeat.memberEpoch() > 0;
+            case StreamsGroupHeartbeatRequestData heartbeat -> heartbeat.memberEpoch() > 0;
+            default -> false;
+        };
+    }
+
+    /// A member that comes from the other cluster finds no group, which is fatal in Java.
+    private static <S> S withRejoin(S response) {
+        short notFound = Errors.GROUP_ID_NOT_FOUND.code();
+        short unknown = Errors.UNKNOWN_MEMBER_ID.code();
+        if (response instanceof ConsumerGroupHeartbeatResponseData consumer
+                && consumer.errorCode() == notFound) {
+            consumer.setErrorCode(unknown);
+        } else if (response instanceof ShareGroupHeartbeatResponseData share
+                && share.errorCode() == notFound) {
+            share.setErrorCode(unknown);
+        } else if (response instanceof StreamsGroupHeartbeatResponseData streams
+                && streams.errorCode() == notFound) {
+            streams.setErrorCode(unknown);
+        }
+        return response;
     }
 
     /// Only a standby receives the primary's new records.

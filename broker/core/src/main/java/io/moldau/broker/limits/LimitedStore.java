@@ -1,7 +1,6 @@
 package io.moldau.broker.limits;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.pair.WriteGate;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.MetadataCommand;
@@ -18,8 +17,6 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.TopicImage;
-import io.moldau.metadata.link.Pairs;
-import io.moldau.metadata.machine.PairFence;
 import io.moldau.proto.registry.SubjectChange;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -32,13 +29,11 @@ import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /// A [MetadataStore] that rejects commands which would create state beyond a limit. Commands that
-/// delete state, or change it without enlarging it, pass. It also rejects the writes that the
-/// node's [WriteGate] stops. Thread-safe.
+/// delete state, or change it without enlarging it, always pass. Thread-safe.
 public final class LimitedStore implements MetadataStore {
     private final MetadataStore store;
     private final Supplier<BrokerConfig> settings;
     private final MetadataMemory memory;
-    private final WriteGate gate;
     private final Map<ResourceLimit, Usage> usage = new EnumMap<>(ResourceLimit.class);
 
     /// The use of one limit, including this node's commands in flight. Guarded by the store's lock.
@@ -62,12 +57,8 @@ public final class LimitedStore implements MetadataStore {
     }
 
     public LimitedStore(
-            MetadataStore store,
-            Supplier<BrokerConfig> settings,
-            MetadataMemory memory,
-            WriteGate gate) {
+            MetadataStore store, Supplier<BrokerConfig> settings, MetadataMemory memory) {
         this.store = store;
-        this.gate = gate;
         this.memory = memory;
         this.settings = settings;
         StateCounts.IN_IMAGE.forEach((limit, counter) -> usage.put(limit, new Usage(counter)));
@@ -76,15 +67,6 @@ public final class LimitedStore implements MetadataStore {
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
         var image = store.image();
-        // The quorum checks the role in the metadata, which may be newer than this image.
-        var link = image.links().pairLink();
-        var fenced =
-                link != null && Pairs.acceptsWrites(link.getPair())
-                        ? checkFence(role, command, image)
-                        : null;
-        if (fenced != null) {
-            return CompletableFuture.completedFuture(fenced);
-        }
         var created = createdBy(command, image);
         if (created.isEmpty()) {
             var rejection = memory.admitGrowth(CommandGrowth.ofExistingState(command, image));
@@ -110,21 +92,14 @@ public final class LimitedStore implements MetadataStore {
                 });
     }
 
-    @Override
-    public Outcome.@Nullable Rejected checkFence(MetadataCommand command) {
-        return checkFence(Role.NONE, command, store.image());
-    }
-
-    private Outcome.@Nullable Rejected checkFence(
-            Role role, MetadataCommand command, ClusterImage image) {
-        var link = image.links().pairLink();
-        var refusal = link == null ? null : gate.check(link);
-        return refusal == null ? null : PairFence.reject(refusal, role, command, image);
-    }
-
     private static CompletableFuture<Outcome> reject(
             MetadataCommand command, Outcome.Rejected rejection) {
         return CompletableFuture.completedFuture(RetriableRejections.of(command, rejection));
+    }
+
+    @Override
+    public Outcome.@Nullable Rejected checkFence(MetadataCommand command) {
+        return store.checkFence(command);
     }
 
     @Override

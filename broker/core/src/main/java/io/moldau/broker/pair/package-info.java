@@ -1,2 +1,2 @@
-/// What a node of a standby pair tells its clients, depending on its cluster's role.
+/// Whether a node of a standby pair accepts writes.
 package io.moldau.broker.pair;

@@ -3,8 +3,6 @@ package io.moldau.broker.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.api.HandlerFixture;
-import io.moldau.broker.pair.WriteGate;
-import io.moldau.env.Clock;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.IssueToken;
@@ -25,11 +23,7 @@ class LimitedStoreTest {
     private final HandlerFixture fixture =
             new HandlerFixture("max.delegation.tokens", "2", "max.topics", "1");
     private final LimitedStore store =
-            new LimitedStore(
-                    fixture.store,
-                    fixture::config,
-                    TestMemory.unlimited(),
-                    new WriteGate(Clock.system()));
+            new LimitedStore(fixture.store, fixture::config, TestMemory.unlimited());
 
     private Outcome issue(String id) {
         return store.submit(new IssueToken(new TokenImage(id, ANN, ANN, List.of(), 0, 2, 1)))

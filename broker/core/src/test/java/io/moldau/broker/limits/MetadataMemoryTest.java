@@ -6,7 +6,6 @@ import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.SettingSources;
 import io.moldau.broker.group.GroupUsage;
 import io.moldau.broker.group.InMemoryMetadataStore;
-import io.moldau.broker.pair.WriteGate;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryBudget;
 import io.moldau.env.MemoryUse;
@@ -63,7 +62,7 @@ class MetadataMemoryTest {
     @BeforeEach
     void wire() throws Exception {
         var config = BrokerConfig.load(SettingSources.of(Map.of()));
-        limited = new LimitedStore(store, () -> config, memory, new WriteGate(Clock.system()));
+        limited = new LimitedStore(store, () -> config, memory);
         admission =
                 new RequestAdmission(
                         store,

@@ -93,7 +93,8 @@ record CoordinatorSubsystem(
         var settings = node.settings();
         var initial = groupSettings(settings);
         var groups =
-                new GroupCoordinator(node.nodeId(), shards, node.quorum(), initial, node.clock());
+                new GroupCoordinator(
+                        node.nodeId(), shards, node.gatedStore(), initial, node.clock());
         node.components().add(groups);
         settings.onBrokerConfigChanged(_ -> groups.reconfigure(groupSettings(settings)));
         settings.onTopicConfigChanged(topic -> {

@@ -6,6 +6,7 @@ import io.moldau.broker.config.ConfigService;
 import io.moldau.broker.config.definition.Setting;
 import io.moldau.broker.limits.LimitedStore;
 import io.moldau.broker.limits.MetadataMemory;
+import io.moldau.broker.pair.GatedStore;
 import io.moldau.broker.pair.WriteGate;
 import io.moldau.env.Clock;
 import io.moldau.env.DaemonThreads;
@@ -38,8 +39,13 @@ record NodeContext(
     private static final long THREAD_IDLE_S = 30;
 
     /// Returns the quorum for commands that clients cause.
+    MetadataStore gatedStore() {
+        return new GatedStore(quorum, writeGate);
+    }
+
+    /// Like [#gatedStore()], within the limits on state.
     MetadataStore limitedStore() {
-        return new LimitedStore(quorum, settings::current, metadataMemory, writeGate);
+        return new LimitedStore(gatedStore(), settings::current, metadataMemory);
     }
 
     int nodeId() {

@@ -65,7 +65,7 @@ record ShareSubsystem(
         var manager =
                 new SharePartitionManager(
                         partitions,
-                        node.quorum(),
+                        node.gatedStore(),
                         defaults,
                         deadLetters,
                         DeadLetterMemory.of(node.memory()),

@@ -14,9 +14,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +78,18 @@ class PrimaryWithoutContactTest {
         return Duration.ofNanos(System.nanoTime() - began);
     }
 
+    private Duration timeToCommit() {
+        long began = System.nanoTime();
+        var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1));
+        primary.admin()
+                .alterConsumerGroupOffsets("billing", offsets)
+                .all()
+                .toCompletionStage()
+                .toCompletableFuture()
+                .join();
+        return Duration.ofNanos(System.nanoTime() - began);
+    }
+
     @Test
     void startedPrimaryWaitsForAPromotedStandbyThatStartsLater() throws Exception {
         start(1);
@@ -107,7 +122,9 @@ class PrimaryWithoutContactTest {
         standbyNodes.kill(1);
 
         primaryNodes.advanceClock(Duration.ofMinutes(1));
+        var commit = CompletableFuture.supplyAsync(this::timeToCommit);
         assertThat(timeToProduce()).isGreaterThan(Duration.ofSeconds(9));
+        assertThat(commit.get()).isGreaterThan(Duration.ofSeconds(9));
 
         eventually()
                 .until(() ->

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +31,7 @@ class StandbyWritesTest {
         standby = new LinkNode(directory.resolve("standby"));
         primary.createTopic("orders", Map.of());
         primary.produce("orders", "a");
+        primary.commit("audit", "orders", new OffsetAndMetadata(1));
         standby.standByFor(primary);
         primary.awaitRole(PairRole.PRIMARY);
     }
@@ -68,6 +70,14 @@ class StandbyWritesTest {
                     .hasCauseInstanceOf(PolicyViolationException.class)
                     .hasMessageContaining(explanation());
         }
+    }
+
+    @Test
+    void groupSurvivesItsRejectedDeletion() throws Exception {
+        assertThat(standby.failure("groups delete audit")).contains(explanation());
+
+        assertThat(standby.committed("audit", "orders").offset()).isEqualTo(1);
+        assertThat(standby.run("groups list")).contains("audit");
     }
 
     @Test
