@@ -3,6 +3,7 @@ package io.moldau.metadata.link;
 import io.moldau.proto.link.Cut;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PartitionCut;
 import io.moldau.proto.link.PartitionPromotion;
 import io.moldau.proto.link.ProducerMark;
@@ -23,6 +24,15 @@ public final class Cuts {
     /// Returns true if a forced promotion can make each transaction whole or absent.
     public static boolean isComplete(Link link) {
         return link.getCut().getTimeMs() > 0;
+    }
+
+    /// Forgets the cut of a standby that cannot return to it, and with it the limits of all
+    /// partitions. The next cut is obtained like the first one.
+    public static Links giveUp(Links links) {
+        var link = links.pairLink();
+        return link != null && link.hasCut() && Pairs.is(link, PairRole.STANDBY)
+                ? links.with(link.toBuilder().clearCut().clearStagedCut().build())
+                : links;
     }
 
     /// A partition that is newer than the cut is cut at offset 0.

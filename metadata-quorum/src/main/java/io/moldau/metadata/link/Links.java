@@ -195,8 +195,12 @@ public record Links(
         if (topic == null) {
             return this;
         }
+        var remaining = new Links(links, topics.minus(name), earlyProducerIdEnd, rewinds);
+        if (topic.getState() == State.FAILED) {
+            return Cuts.giveUp(remaining); // The primary may still have the topic.
+        }
         return isCopy(topic) || topic.getLink().isEmpty()
-                ? new Links(links, topics.minus(name), earlyProducerIdEnd, rewinds)
+                ? remaining
                 : with(
                         LinkedTopic.newBuilder()
                                 .setName(name)

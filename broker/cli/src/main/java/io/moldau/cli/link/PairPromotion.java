@@ -154,7 +154,7 @@ final class PairPromotion {
         var promotion = link.getPromotion();
         if (promotion.getCutTimeMs() == 0) {
             notices.add(
-                    "The copy was never complete, so groups may lack their offsets or have old ones.");
+                    "There was no complete copy, so groups may lack their offsets or have old ones.");
         } else {
             notices.add(
                     String.format(
@@ -188,6 +188,11 @@ final class PairPromotion {
                                         ? ""
                                         : ": at least "
                                                 + count(promotion.getUncopiedOffsets(), "offset")));
+        if (!promotion.getIncompletePartitions().isEmpty()) {
+            notices.add(
+                    "As accepted, the records that the failback had not copied again are missing in %s."
+                            .formatted(promotion.getIncompletePartitions()));
+        }
         if (promotion.getFailedTopicCount() > 0) {
             notices.add(
                     "The copy of %s had failed, including %s."

@@ -30,13 +30,15 @@ record PromotionOperations(LinkContext link) {
         }
         if (!keepsRecords && !current.getPromoted() && !Cuts.isComplete(current)) {
             throw new LinkException(
-                    "This cluster has not had a complete copy of the primary yet, so it may have parts of transactions and lack the offsets of groups. If the primary is running, wait with 'moldau link status %s --wait'. To promote it as it is, add --accept transactions."
+                    "This cluster has no complete copy of the primary to return to, so it may have parts of transactions and lack the offsets of groups. If the primary is running, wait with 'moldau link status %s --wait'. To promote it as it is, add --accept transactions."
                             .formatted(link.name()));
         }
         link.apply(
                 current,
                 PairChange.newBuilder()
                         .setBeginPromotion(PairChange.Step.getDefaultInstance())
+                        .setAcceptsMissingRecords(
+                                request.getAcceptedList().contains(Subject.RECORDS))
                         .setKeepsRecords(keepsRecords));
         return LinkResponse.newBuilder();
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,7 @@ class PairMetadataLossTest {
         // given
         primary = new LinkNode(directory.resolve("primary"), listener);
         standby = new LinkNode(directory.resolve("standby"));
+        primary.createTopic("early", Map.of());
         standby.standByFor(primary);
         primary.close();
         copy(directory.resolve("primary"), directory.resolve("image"));
@@ -36,7 +38,8 @@ class PairMetadataLossTest {
         SecuredPair.setPassword(primary, "ann", "secret");
         primary.createTopic("orders", Map.of());
         primary.produce("orders", "a");
-        standby.awaitRecords("orders", "0=a");
+        primary.commit("billing", "early", new OffsetAndMetadata(0));
+        standby.run("link status dr --wait");
 
         // when
         primary.close();
@@ -49,6 +52,14 @@ class PairMetadataLossTest {
                 .untilAsserted(() ->
                         assertThat(standby.attempt("link status dr").text())
                                 .contains("the primary has lost metadata"));
+        eventually()
+                .until(() ->
+                        standby.image()
+                                .links()
+                                .pairLink()
+                                .getCutProblem()
+                                .contains("lost metadata"));
+        assertThat(standby.committed("billing", "early")).isNotNull();
         assertThat(standby.failure("link create dr --standby --from " + primary.address()))
                 .contains("would lose: topic orders, user ann");
         assertThat(standby.image().user("ann")).isNotNull();

@@ -157,7 +157,7 @@ class PairPromotionTest {
 
         standby.awaitRole(PairRole.STANDBY);
         assertThat(standby.run("link promote dr --force --accept transactions"))
-                .contains("The copy was never complete");
+                .contains("There was no complete copy");
     }
 
     @Test

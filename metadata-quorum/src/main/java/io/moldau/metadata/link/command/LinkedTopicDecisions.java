@@ -124,7 +124,7 @@ final class LinkedTopicDecisions {
                             .formatted(command.getLostFrom(), command.getLostTo() - 1, partition);
             var noted =
                     topic.toBuilder().setLoss(loss).setLostRecords(topic.getLostRecords() + lost);
-            edit.links(image.links().with(noted.build()));
+            edit.links(Cuts.giveUp(image.links().with(noted.build())));
         }
         return done(edit.build());
     }
@@ -161,6 +161,7 @@ final class LinkedTopicDecisions {
             return put(image.links().with(renewed.build()), image);
         }
         var changed = new HashMap<String, LinkedTopic.Builder>();
+        boolean needsSpace = false;
         for (var entry : command.getEntriesList()) {
             var topic = find(entry.getTopicId(), image);
             if (topic != null
@@ -171,9 +172,11 @@ final class LinkedTopicDecisions {
                     builder.addProgress(Links.progressOf(topic, builder.getProgressCount()));
                 }
                 builder.setProgress(entry.getPartition(), entry.getProgress());
+                needsSpace |= entry.getProgress().getNeedsSpace();
             }
         }
-        var links = image.links();
+        // The next cut needs more records, for which only the end of this one makes room.
+        var links = needsSpace ? Cuts.giveUp(image.links()) : image.links();
         for (var topic : changed.values()) {
             links = links.with(topic.build());
         }

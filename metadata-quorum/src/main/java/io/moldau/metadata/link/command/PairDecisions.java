@@ -173,10 +173,21 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
             return stale();
         }
         long epoch = own().getEpoch() + PROMOTION_EPOCHS;
-        var begun = link.toBuilder().setPromotion(PromotionDecisions.begin(link, change, image));
-        return PairTopics.stopCopying(
-                inRole(begun, PairRole.PROMOTING, epoch),
-                PromotionDecisions.withoutTransactionalIds(demoted()));
+        var promotion = PromotionDecisions.begin(link, change, image);
+        if (!promotion.getIncompletePartitions().isEmpty() && !change.getAcceptsMissingRecords()) {
+            return invalid(
+                    image,
+                    "The failback has removed records of %s to copy them again, so only the other cluster has them. If it is running, wait with 'moldau link status %s --wait'. To promote this cluster without them, add --accept transactions,records."
+                            .formatted(promotion.getIncompletePartitions(), link.getName()));
+        }
+        var begun = inRole(link.toBuilder().setPromotion(promotion), PairRole.PROMOTING, epoch);
+        var stopped =
+                PairTopics.stopCopying(
+                        begun, PromotionDecisions.withoutTransactionalIds(demoted()));
+        // The rewinds of an interrupted failback may still be saving.
+        return change.getKeepsRecords()
+                ? PromotionDecisions.keepRecords(begun, stopped.image())
+                : stopped;
     }
 
     private Decision endPromotion() {

@@ -17,12 +17,14 @@ import io.moldau.proto.link.Promotion;
 import io.moldau.proto.link.ReportPromotion;
 import io.moldau.proto.link.Rewind;
 import java.util.HashMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /// The state of a pair's forced promotion between the changes of the role; see `cut.proto`.
 @NullMarked
 final class PromotionDecisions {
     private static final int NAMED_TOPICS_MAX = 5;
+    private static final int NAMED_PARTITIONS_MAX = 20;
 
     private PromotionDecisions() {}
 
@@ -33,6 +35,7 @@ final class PromotionDecisions {
                         .setTimeMs(change.getTimeMs())
                         .setCutTimeMs(link.getCut().getTimeMs())
                         .setKeepsRecords(change.getKeepsRecords())
+                        .setIncompletePartitions(incompletePartitions(link, image))
                         .setHadCopies(!link.getPromoted())
                         .setFirstProducerId(image.parts().nextProducerId());
         for (var topic : image.links().topicsOf(link.getName())) {
@@ -48,6 +51,26 @@ final class PromotionDecisions {
             }
         }
         return promotion.build();
+    }
+
+    /// Names the partitions from which a failback has removed unsaved records that are not copied
+    /// again yet. Returns an empty string if there are none.
+    static String incompletePartitions(Link link, ClusterImage image) {
+        var names = new TreeSet<String>();
+        for (var rewind : image.links().rewinds().all()) {
+            var topic = LinkedTopicDecisions.find(rewind.getTopicId(), image);
+            if (topic != null && rewind.getPairEpoch() == link.getPair().getOwn().getEpoch()) {
+                var progress = Links.progressOf(topic, rewind.getPartition());
+                if (Math.max(progress.getCopiedOffset(), progress.getStartOffset())
+                        < rewind.getUnsavedEnd()) {
+                    names.add(topic.getName() + "-" + rewind.getPartition());
+                }
+            }
+        }
+        var first = String.join(", ", names.stream().limit(NAMED_PARTITIONS_MAX).toList());
+        return names.size() > NAMED_PARTITIONS_MAX
+                ? first + " and " + (names.size() - NAMED_PARTITIONS_MAX) + " more"
+                : first;
     }
 
     /// Lets the promotion end without the partitions that are not truncated yet.

@@ -99,6 +99,7 @@ public final class RewindDecisions {
                                         ? previous.getEarlierSavedRecords()
                                                 + previous.getSavedRecords()
                                         : 0)
+                        .setUnsavedEnd(isSameEpoch ? previous.getUnsavedEnd() : 0)
                         .putAllUntruncated(previous.getUntruncatedMap()));
     }
 
@@ -189,6 +190,9 @@ public final class RewindDecisions {
             return;
         }
         rewind.setStage(Stage.TRUNCATING).setTruncatedTo(offset);
+        if (offset < target.getSaveFrom()) {
+            rewind.setUnsavedEnd(Math.max(rewind.getUnsavedEnd(), target.getSaveFrom()));
+        }
         if (!truncates(target)) {
             return;
         }

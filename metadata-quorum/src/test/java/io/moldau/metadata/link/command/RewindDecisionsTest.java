@@ -8,17 +8,27 @@ import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.Images;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.moldau.metadata.link.Cuts;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.RewindLimit;
 import io.moldau.proto.link.CreateLink;
+import io.moldau.proto.link.Cut;
+import io.moldau.proto.link.CutPart;
+import io.moldau.proto.link.FailTopic;
 import io.moldau.proto.link.LinkChange;
+import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairChange.Step;
 import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.PartitionCut;
+import io.moldau.proto.link.Progress;
+import io.moldau.proto.link.RaiseLeaderEpoch;
+import io.moldau.proto.link.ReportProgress;
 import io.moldau.proto.link.ReportRewinds;
 import io.moldau.proto.link.Rewind;
 import io.moldau.proto.link.Rewind.Stage;
 import io.moldau.proto.link.RewindTask;
+import io.moldau.proto.link.StoreCut;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -157,6 +167,101 @@ class RewindDecisionsTest {
         report(3, ReportRewinds.Entry.newBuilder());
 
         assertThat(rewind().getUntruncatedMap()).containsOnlyKeys(1, 2);
+    }
+
+    private static PairChange.Builder promotion() {
+        return PairChange.newBuilder()
+                .setBeginPromotion(Step.getDefaultInstance())
+                .setKeepsRecords(true);
+    }
+
+    private void reportProgress(Progress.Builder progress) {
+        var report = ReportProgress.newBuilder();
+        report.addEntriesBuilder()
+                .setTopicId(TOPIC_ID)
+                .setLeaderEpoch(image.partition("t", 0).leaderEpoch())
+                .setProgress(progress.setKnown(true));
+        apply(LinkChange.newBuilder().setReportProgress(report));
+    }
+
+    @Test
+    void promotionIsRefusedUntilAnEmptiedLogIsCopiedAgain() {
+        apply(begin(5));
+        save(1, true);
+        save(2, false);
+        apply(begin(0)); // A new controller plans again.
+        save(1, false);
+        save(2, false);
+        apply(pair(PairChange.newBuilder().setEndFailback(Step.getDefaultInstance())));
+        reportProgress(Progress.newBuilder().setCopiedOffset(4));
+
+        assertThat(Images.rejection(new ChangeLink(pair(promotion()).build()), image).message())
+                .contains("t-0", "--accept transactions,records");
+        var accepted = new ChangeLink(pair(promotion().setAcceptsMissingRecords(true)).build());
+        var promoted = Images.after(accepted, image).links().pairLink();
+        assertThat(promoted.getPromotion().getIncompletePartitions()).isEqualTo("t-0");
+
+        reportProgress(Progress.newBuilder().setCopiedOffset(5));
+        apply(pair(promotion()));
+        assertThat(image.links().pairLink().getPromotion().getIncompletePartitions()).isEmpty();
+    }
+
+    @Test
+    void promotionThatKeepsRecordsDoesNotWaitForTheSavingOfAFailback() {
+        apply(begin(5));
+
+        apply(pair(promotion()));
+
+        assertThat(rewind().getStage()).isEqualTo(Stage.CANCELLED);
+        apply(pair(PairChange.newBuilder().setEndPromotion(Step.getDefaultInstance())));
+    }
+
+    private void becomeStandbyWithCut() {
+        apply(pair(PairChange.newBuilder().setEndFailback(Step.getDefaultInstance())));
+        var part = CutPart.newBuilder();
+        part.addPartitionsBuilder()
+                .setTopicId(TOPIC_ID)
+                .putCuts(0, PartitionCut.getDefaultInstance());
+        var cut = StoreCut.newBuilder().setPart(part).setCut(Cut.newBuilder().setTimeMs(1));
+        apply(LinkChange.newBuilder().setStoreCut(cut));
+        assertThat(RewindLimit.of(image.links(), "t", 0)).isZero();
+    }
+
+    @Test
+    void standbyWithAFullDiskGivesUpItsCutAndItsLimits() {
+        becomeStandbyWithCut();
+
+        reportProgress(Progress.newBuilder().setNeedsSpace(true));
+
+        assertThat(Cuts.isComplete(image.links().pairLink())).isFalse();
+        assertThat(RewindLimit.of(image.links(), "t", 0)).isEqualTo(RewindLimit.NONE);
+    }
+
+    @Test
+    void standbyThatSkipsDeletedRecordsGivesUpItsCut() {
+        becomeStandbyWithCut();
+        int epoch = image.partition("t", 0).leaderEpoch();
+        var skip =
+                RaiseLeaderEpoch.newBuilder()
+                        .setTopicId(TOPIC_ID)
+                        .setLeaderEpoch(epoch)
+                        .setNewLeaderEpoch(epoch + 1)
+                        .setLostTo(7);
+
+        apply(LinkChange.newBuilder().setRaiseLeaderEpoch(skip));
+
+        assertThat(Cuts.isComplete(image.links().pairLink())).isFalse();
+    }
+
+    @Test
+    void standbyThatDeletesAFailedCopyGivesUpItsCut() {
+        becomeStandbyWithCut();
+        var failure =
+                FailTopic.newBuilder().setTopicId(TOPIC_ID).setState(LinkedTopic.State.COPYING);
+        apply(LinkChange.newBuilder().setFailTopic(failure));
+
+        assertThat(Cuts.isComplete(image.links().pairLink())).isTrue();
+        assertThat(Cuts.isComplete(image.links().withoutTopic("t").pairLink())).isFalse();
     }
 
     @Test

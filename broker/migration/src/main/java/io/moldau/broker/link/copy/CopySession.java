@@ -177,6 +177,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
             var start = starts.of(copy);
             var end = ends.of(copy);
             copy.sourceStart = start.offset();
+            if (mayHaveUnreportedGaps(copy)) {
+                copy.task.progress.onCompactedFetch();
+            }
             if (start.isError() || end.isError()) {
                 releaseForError(copy, start.isError() ? start.errorCode() : end.errorCode());
             } else if (copy.leader.epoch() < copy.local.lastEpoch()) {
@@ -189,6 +192,13 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
                 raiseEpoch(copy, 0, 0);
             }
         }
+    }
+
+    /// An earlier leader may have stopped before it reported the compacted records that it copied.
+    private boolean mayHaveUnreportedGaps(Copy copy) {
+        return context.link.image().links().pairLink() != null
+                && copy.local.endOffset() > copy.task.progress.current().getCopiedOffset()
+                && context.link.topicConfig(copy.name().topic()).compacts();
     }
 
     /// A former primary must store where its own records end before it copies others.
@@ -525,6 +535,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         }
         long wallMs = context.link.clock().wallMs();
         copy.task.progress.onCopied(batches.maxTimestampMs(), wallMs);
+        if (batches.hasGaps() && links.pairLink() != null) {
+            copy.task.progress.onCompactedFetch();
+        }
         if (batches.hasGaps() && local.endOffset() > local.startOffset()) {
             var config = context.link.topicConfig(copy.task.name().topic());
             copy.task.progress.onCompactedBatches(config.deleteRetentionMs(), wallMs);
@@ -545,6 +558,9 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         var copy = pending.copy();
         var applied = pending.applied().join();
         if (applied.result() instanceof AppendResult.Rejected(var error, var message, _)) {
+            if (error == Errors.KAFKA_STORAGE_ERROR) {
+                copy.task.progress.onStorageFailure(isHeldByCut(copy), context.link.nowMs());
+            }
             release(
                     copy,
                     error == Errors.CORRUPT_MESSAGE
@@ -562,6 +578,19 @@ final class CopySession extends BrokerSession<CopySession.Copy> {
         }
         copy.local = applied.position();
         recordProgress(copy, link, pending.sourceEnd());
+    }
+
+    /// Returns true if the last cut keeps records from being deleted, compacted or uploaded.
+    private boolean isHeldByCut(Copy copy) {
+        var links = context.link.image().links();
+        var name = copy.name();
+        var config = context.link.topicConfig(name.topic());
+        long startLimit = Cuts.startLimit(links, name.topic(), name.partition());
+        return Math.min(copy.sourceStart, copy.local.endOffset())
+                        > Math.max(startLimit, copy.local.startOffset())
+                || ((config.compacts() || config.tiered().enabled())
+                        && copy.local.endOffset()
+                                > Cuts.stableLimit(links, name.topic(), name.partition()));
     }
 
     private void recordProgress(Copy copy, Link link, long sourceEnd) {

@@ -7,6 +7,7 @@ final class ProgressTracker {
     private static final long RATE_WINDOW_MS = 1_000;
     private static final long WAIT_REPORTED_AFTER_MS = 5_000;
     private static final long OUTDATED_AFTER_MS = 5_000;
+    private static final long SPACE_WAIT_MS = 10_000;
 
     /// The weight of the latest window in the smoothed rate.
     private static final double RATE_WEIGHT = 0.3;
@@ -72,6 +73,7 @@ final class ProgressTracker {
                 .setBehindSinceMs(lag == 0 ? 0 : completeUntilMs)
                 .setCatchUpRate(lag == 0 || !(rate > 0) ? 0 : Math.round(rate))
                 .setCutoverId(cutoverId)
+                .clearNeedsSpace()
                 .clearProblem();
     }
 
@@ -109,6 +111,16 @@ final class ProgressTracker {
         if (caughtUpMs > 0 && wallMs - caughtUpMs > deleteRetentionMs) {
             progress.setMissedTombstones(true);
         }
+    }
+
+    /// Makes a standby discard the snapshots that precede this call.
+    synchronized void onCompactedFetch() {
+        progress.setCompactedFetches(progress.getCompactedFetches() + 1);
+    }
+
+    /// Records a failed append. If that lasts, the standby gives up a cut that keeps records.
+    synchronized void onStorageFailure(boolean isHeldByCut, long nowMs) {
+        progress.setNeedsSpace(isHeldByCut && stalledMs(nowMs) > SPACE_WAIT_MS);
     }
 
     private void updateRate(long lag, long nowMs) {

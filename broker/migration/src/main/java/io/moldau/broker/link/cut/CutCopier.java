@@ -3,6 +3,7 @@ package io.moldau.broker.link.cut;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceCluster;
+import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.link.Cuts;
 import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Cut;
@@ -199,8 +200,14 @@ public final class CutCopier {
             return waitingFor;
         }
         pending = null;
-        if (link.requireLink().hasCut()) {
-            storeCut(next);
+        var current = link.requireLink();
+        if (current.hasCut()) {
+            var withGaps = next.snapshot().topicsWithNewGaps(link.image().links());
+            if (!withGaps.isEmpty()) {
+                return "the copy of %s to overtake the primary's compaction and retention"
+                        .formatted(NameLists.summary(withGaps));
+            }
+            storeCut(next, current);
             return "";
         }
         // The first copy runs without limits, because it may exceed the disks. Compaction may have
@@ -231,10 +238,9 @@ public final class CutCopier {
         return new Pending(previous, snapshot, known);
     }
 
-    private void storeCut(Pending next) throws LinkException {
+    private void storeCut(Pending next, Link current) throws LinkException {
         var snapshot = next.snapshot();
         var known = next.known();
-        var current = link.requireLink();
         long topicsDigest = localTopicsDigest();
         var parts = new CutParts();
         addPartitions(next, parts);

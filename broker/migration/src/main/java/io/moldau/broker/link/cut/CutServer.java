@@ -57,6 +57,7 @@ public final class CutServer {
             digest = mix(mix(digest, link.nodeId()), state.offsets().version());
             var groups = server.shareGroupDigests();
             server.response
+                    .setStateSerial(Pairs.serialOf(pair.getPair()))
                     .setNextProducerId(state.image().parts().nextProducerId())
                     .setDigest(mix(digest, groups.total()));
             if (!request.getProbe() && !request.getWithoutGroups()) {

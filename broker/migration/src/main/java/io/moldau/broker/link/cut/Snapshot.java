@@ -4,16 +4,20 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CutRequest;
 import io.moldau.proto.link.CutResponse;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.ProducerMark;
+import io.moldau.proto.link.Progress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
@@ -68,6 +72,11 @@ record Snapshot(
         if (!response.getWaitingFor().isEmpty()) {
             throw new UnavailableException(response.getWaitingFor());
         }
+        var before = linksBefore.link(link.name());
+        if (before != null && response.getStateSerial() < Pairs.serialOf(before.getPair())) {
+            throw new UnavailableException(
+                    "a problem to be resolved: the primary has lost metadata, so its offsets are not copied");
+        }
         response.getProducersList().forEach(bucket -> producers.set(bucket.getBucket(), bucket));
         var topics = new HashMap<String, CutResponse.Topic>();
         if (previous != null && request.getTopicsDigest() == response.getTopicsDigest()) {
@@ -90,6 +99,27 @@ record Snapshot(
     static @Nullable LinkedTopic copyOf(CutResponse.Topic topic, Links links) {
         var copy = links.topic(topic.getName());
         return copy != null && copy.getSourceTopicId().equals(topic.getTopicId()) ? copy : null;
+    }
+
+    /// Returns the topics of which this cluster has copied compacted records, or skipped deleted
+    /// ones, since the request. The primary may have removed those because of later transactions.
+    Set<String> topicsWithNewGaps(Links links) {
+        var names = new TreeSet<String>();
+        for (var topic : topics.values()) {
+            if (gapsOf(copyOf(topic, links)) != gapsOf(copyOf(topic, linksBefore))) {
+                names.add(topic.getName());
+            }
+        }
+        return names;
+    }
+
+    private static long gapsOf(@Nullable LinkedTopic copy) {
+        return copy == null
+                ? 0
+                : copy.getLostRecords()
+                        + copy.getProgressList().stream()
+                                .mapToLong(Progress::getCompactedFetches)
+                                .sum();
     }
 
     /// Returns the producers that have changed since `earlier`. One that no longer exists gets a
