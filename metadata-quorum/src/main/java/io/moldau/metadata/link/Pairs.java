@@ -10,6 +10,9 @@ import org.jspecify.annotations.NullMarked;
 /// What the state of a pair allows; see `pair.proto`.
 @NullMarked
 public final class Pairs {
+    /// A primary ends its handover after this time without a response of the standby.
+    private static final long HANDOVER_SILENCE_MS_MAX = 10_000;
+
     private Pairs() {}
 
     /// Returns true if the link is part of a pair in which this cluster has the role.
@@ -19,6 +22,14 @@ public final class Pairs {
 
     public static boolean acceptsWrites(Pair pair) {
         return pair.getOwn().getRole() == PairRole.PRIMARY && !pair.getHandover().getFrozen();
+    }
+
+    /// Returns the wall-clock time at which the primary cancels its handover, unless the standby
+    /// responds again before.
+    public static long handoverEndMs(Pair pair) {
+        var handover = pair.getHandover();
+        long respondedMs = Math.max(handover.getSinceMs(), pair.getContact().getTimeMs());
+        return Math.min(handover.getDeadlineMs(), respondedMs + HANDOVER_SILENCE_MS_MAX);
     }
 
     /// Returns true if the link may copy from its source. A standby copies only after its peer has

@@ -60,7 +60,8 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
     @Override
     public CompletableFuture<S> handle(RequestContext context, Q request) {
         var link = image.get().links().pairLink();
-        if (link == null) {
+        // A token after SaslHandshake v0 has no client ID, but the handshake has been served.
+        if (link == null || key() == ApiKeys.SASL_AUTHENTICATE) {
             return handler.handle(context, request);
         }
         if (gate.isPrimary(link)) {

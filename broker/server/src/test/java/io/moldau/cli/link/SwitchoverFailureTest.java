@@ -88,6 +88,18 @@ class SwitchoverFailureTest {
     }
 
     @Test
+    void primaryResumesLongBeforeItsDeadlineIfTheStandbyIsGone() throws Exception {
+        var command = beginSwitchover(600);
+        standby.close();
+        command.cancel(true);
+
+        primary.transact("orders", true, "b");
+
+        assertThat(primaryPair().hasHandover()).isFalse();
+        standby = startAt(standbyPort);
+    }
+
+    @Test
     void switchoverContinuesWithoutItsCommandAndAfterARestart() {
         beginSwitchover(120).cancel(true);
         standby.close();

@@ -80,11 +80,12 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
         if (role() != PairRole.PRIMARY || link.getPair().hasHandover()) {
             return invalid(image, "The role of the cluster is changing; repeat the command.");
         }
+        var replaced = newPrimary();
+        if (link.hasPromotion()) {
+            replaced.setPromotion(link.getPromotion()); // It fences the earlier producers.
+        }
         var links = image.links().withoutLink(name);
-        return put(
-                links.with(
-                        newPrimary()
-                                .setCutoverId(link.getCutoverId() + 1)
+        return put(links.with(replaced.setCutoverId(link.getCutoverId() + 1)
                                 .setPair(
                                         Pair.newBuilder()
                                                 .setOwn(link.getPair().getOwn())
@@ -120,6 +121,7 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
                         .setSettings(command.getSettings())
                         .setPromoted(false)
                         .setPair(command.getPair()),
-                linked.image());
+                PairDemotion.endTransactionsAndGroups(
+                        linked.image(), command.getPair().getSinceMs()));
     }
 }

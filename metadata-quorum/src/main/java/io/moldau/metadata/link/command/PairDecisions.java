@@ -109,9 +109,8 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         if (is(PairRole.STANDBY)) {
             return TransactionalIds.forget(image);
         }
-        long nowMs = change.getTimeMs();
         return is(PairRole.PRIMARY)
-                ? PairDemotion.endGroups(PairDemotion.abortTransactions(image, nowMs), nowMs)
+                ? PairDemotion.endTransactionsAndGroups(image, change.getTimeMs())
                 : image;
     }
 

@@ -17,13 +17,18 @@ import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.NullMarked;
 import org.pcollections.HashTreePMap;
 
-/// Ends the transactions and groups of a cluster that gives up the primary's role. It is part of
-/// the command that stops the writes, so no client's command can come in between.
+/// Ends the transactions and groups of a cluster that gives up the primary's role or becomes a
+/// standby. It is part of the command that stops the writes, so no client's command can come in
+/// between.
 @NullMarked
 final class PairDemotion {
     private static final int NAMED_TRANSACTIONS_MAX = 5;
 
     private PairDemotion() {}
+
+    static ClusterImage endTransactionsAndGroups(ClusterImage image, long nowMs) {
+        return endGroups(abortTransactions(image, nowMs), nowMs);
+    }
 
     /// Aborts like a timeout: the new epoch keeps a producer from continuing its transaction.
     static ClusterImage abortTransactions(ClusterImage image, long nowMs) {
@@ -55,7 +60,7 @@ final class PairDemotion {
 
     /// Removes all members. The new epochs make the coordinators discard their state, and reject
     /// their commands that are in flight.
-    static ClusterImage endGroups(ClusterImage image, long nowMs) {
+    private static ClusterImage endGroups(ClusterImage image, long nowMs) {
         var edit = new ImageEdit(image);
         var parts = image.parts();
         parts.groups().values().stream()

@@ -17,6 +17,8 @@ import io.moldau.metadata.MetadataCommand.TxnMarker;
 import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.share.ShareGroupImage;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.proto.link.Contact;
 import io.moldau.proto.link.CopyTransactionalIds;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.Cutover;
@@ -190,6 +192,48 @@ class SwitchoverDecisionsTest {
         assertThat(image.transactions().get("app").producer())
                 .isEqualTo(new ProducerEpoch(FOREIGN_PRODUCER_ID, (short) 1));
         assertThat(image.parts().nextProducerId()).isEqualTo(next);
+    }
+
+    @Test
+    void handoverEndsTenSecondsAfterTheLastResponseOfTheStandbyOrAtItsDeadline() {
+        create(PairRole.PRIMARY);
+        var handover = Handover.newBuilder().setId(1).setDeadlineMs(61_000);
+        apply(pair(PairChange.newBuilder().setTimeMs(1_000).setBeginHandover(handover)));
+
+        assertThat(handoverEndMsAfterContactAt(0)).isEqualTo(11_000);
+        assertThat(handoverEndMsAfterContactAt(30_000)).isEqualTo(40_000);
+        assertThat(handoverEndMsAfterContactAt(55_000)).isEqualTo(61_000);
+    }
+
+    private long handoverEndMsAfterContactAt(long timeMs) {
+        var contact = Contact.newBuilder().setTimeMs(timeMs);
+        apply(pair(PairChange.newBuilder().setRecordContact(contact)));
+        return Pairs.handoverEndMs(image.links().pairLink().getPair());
+    }
+
+    @Test
+    void newStandbyRemovesTheMembersOfItsGroups() {
+        var member = new ShareGroupImage.Member("m", null, "", "", List.of());
+        var topics = ShareGroupImage.empty("").topics();
+        var group = new ShareGroupImage("queue", 1, HashTreePMap.singleton("m", member), topics);
+        image = new ImageEdit(image).shareGroups(image.shareGroups().with(group)).build();
+
+        create(PairRole.STANDBY);
+
+        assertThat(image.shareGroups().group("queue").members()).isEmpty();
+    }
+
+    @Test
+    void producerFromBeforeAPromotionStaysFencedWhenTheStandbyIsReplaced() {
+        create(PairRole.STANDBY);
+        var step = PairChange.Step.getDefaultInstance();
+        apply(pair(PairChange.newBuilder().setBeginPromotion(step)));
+        apply(pair(PairChange.newBuilder().setEndPromotion(step)));
+
+        create(PairRole.PRIMARY);
+
+        var renewal = new InitProducerId("app", 60_000, new ProducerEpoch(5, (short) 0), 0);
+        assertThat(Images.rejection(renewal, image).message()).contains("promoted by force");
     }
 
     @Test

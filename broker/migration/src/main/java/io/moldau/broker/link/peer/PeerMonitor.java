@@ -80,9 +80,11 @@ public final class PeerMonitor implements Runnable {
         }
     }
 
+    /// A handover lasts only while the stored contact is recent.
     private boolean isDue(Link current) {
         var stored = current.getPair().getContact();
         return Math.abs(link.clock().wallMs() - stored.getTimeMs()) >= RECORD_INTERVAL_MS
+                || current.getPair().hasHandover()
                 || !stored.getProblem().isEmpty()
                 || stored.getTimeMs() < current.getPair().getSinceMs();
     }
