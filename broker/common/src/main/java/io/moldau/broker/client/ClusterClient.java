@@ -132,12 +132,17 @@ public final class ClusterClient implements AutoCloseable {
                 return candidate;
             } catch (IOException e) {
                 failure = e;
-                if (known.remove(candidate)) {
-                    known.addLast(candidate);
-                }
+                tryLast(candidate);
             }
         }
         throw failure;
+    }
+
+    /// Makes [#anyBroker()] prefer the other brokers of the latest metadata.
+    public void tryLast(HostPort broker) {
+        if (known.remove(broker)) {
+            known.addLast(broker);
+        }
     }
 
     /// Returns the broker's ApiVersions response, and connects if necessary.

@@ -12,6 +12,7 @@ import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.PeerResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
@@ -31,6 +32,9 @@ public final class PeerClient implements AutoCloseable {
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable ClusterClient client;
     private volatile boolean closed;
+
+    /// The node that serves the requests for any node, until one fails. Guarded by the lock.
+    private @Nullable HostPort chosen;
 
     public PeerClient(SourceConfig config) {
         this.config = config;
@@ -81,11 +85,15 @@ public final class PeerClient implements AutoCloseable {
             if (response.getError().isEmpty()) {
                 return response;
             }
+            if (response.getRetriable()) {
+                chooseAnother(); // The node may be cut off from its quorum.
+            }
             var message = "the other cluster has responded: " + response.getError();
             throw response.getRetriable()
                     ? LinkException.retriable(message)
                     : new LinkException(message);
         } catch (IOException e) {
+            chooseAnother();
             throw LinkException.retriable("cannot reach the other cluster: " + config.describe(e));
         } finally {
             lock.unlock();
@@ -95,7 +103,7 @@ public final class PeerClient implements AutoCloseable {
     private LinkResponse exchange(@Nullable HostPort node, LinkRequest request)
             throws IOException, LinkException {
         var cluster = connect();
-        var broker = node != null ? node : cluster.anyBroker();
+        var broker = node != null ? node : anyNode(cluster);
         var levels = cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME);
         if (levels == null || !FeatureLevel.STANDBY_PAIRS.isIn(levels.maxVersion())) {
             throw new LinkException(
@@ -113,6 +121,24 @@ public final class PeerClient implements AutoCloseable {
             case CLUSTER_AUTHORIZATION_FAILED -> throw new LinkException(DENIED);
             default -> throw new IOException(ClusterClient.describe(envelope.errorCode()));
         };
+    }
+
+    /// The metadata names the nodes that are not among the bootstrap servers.
+    private HostPort anyNode(ClusterClient cluster) throws IOException {
+        if (chosen == null) {
+            var _ = cluster.metadata(List.of());
+        }
+        var broker = cluster.anyBroker();
+        chosen = broker;
+        return broker;
+    }
+
+    private void chooseAnother() {
+        var cluster = client;
+        if (cluster != null && chosen != null) {
+            cluster.tryLast(chosen);
+        }
+        chosen = null;
     }
 
     private ClusterClient connect() throws IOException {
