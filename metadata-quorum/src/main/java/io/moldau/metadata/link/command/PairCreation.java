@@ -85,7 +85,9 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
             replaced.setPromotion(link.getPromotion()); // It fences the earlier producers.
         }
         var links = image.links().withoutLink(name);
-        return put(links.with(replaced.setCutoverId(link.getCutoverId() + 1)
+        return put(
+                links.with(
+                        replaced.setCutoverId(link.getCutoverId() + 1)
                                 .setPair(
                                         Pair.newBuilder()
                                                 .setOwn(link.getPair().getOwn())

@@ -101,8 +101,8 @@ public record HandoverOperations(LinkContext link) {
         return handover;
     }
 
-    /// Lets the primary accept writes again if its standby has not ended the switchover in time,
-    /// or no longer responds. The controller calls this regularly.
+    /// Lets the primary accept writes again if its standby has not ended the switchover in time, or
+    /// no longer responds. The controller calls this regularly.
     public void cancelIfExpired(Link current) {
         var handover = current.getPair().getHandover();
         if (!Pairs.is(current, PairRole.PRIMARY)
@@ -112,7 +112,8 @@ public record HandoverOperations(LinkContext link) {
         var event = LOGGER.atWarn().addKeyValue("link", link.name());
         try {
             link.apply(current, PairChange.newBuilder().setCancelHandover(handover.getId()));
-            event.log("the standby is unreachable or did not complete the switchover in time; accepting writes");
+            event.log(
+                    "the standby is unreachable or did not complete the switchover in time; accepting writes");
         } catch (LinkException e) {
             event.addKeyValue("reason", e.getMessage()).log("cannot cancel the switchover");
         }
