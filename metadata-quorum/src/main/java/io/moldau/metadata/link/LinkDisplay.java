@@ -29,6 +29,11 @@ public record LinkDisplay(Link stored, ClusterImage image, long nowMs) {
         if (shown.hasPair()) {
             shown.setSaved(saved());
         }
+        if (shown.getPair().getFailback().hasPlan()) {
+            // Its items need more than Describe on the cluster, so only `link failback` has them.
+            var plan = shown.getPairBuilder().getFailbackBuilder().getPlanBuilder();
+            plan.clearPartitions().clearReplaced();
+        }
         shown.getSettingsBuilder().clearClientConfig();
         return shown.build();
     }
