@@ -6,7 +6,14 @@ import static io.moldau.cli.link.SecuredPair.setPassword;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.proto.link.HandoverRequest;
+import io.moldau.proto.link.LinkRequest;
+import io.moldau.proto.link.LostSchemas;
 import io.moldau.proto.link.PairRole;
+import io.moldau.proto.link.PeerRequest;
+import io.moldau.proto.link.SchemasRequest;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,5 +196,26 @@ class PairAccessTest {
         awaitStatus(second, "hidden-0");
         assertThat(second.image().topic("orders")).isNotNull();
         assertThat(second.failure("link verify dr")).contains("passwords are not compared");
+    }
+
+    @Test
+    void clusterActionAloneNeitherStopsThePrimarysWritesNorAddsSchemas() throws Exception {
+        start();
+        pair.create();
+        first.run("acls remove --principal link --operation Alter --cluster");
+        var link = second.image().links().link("dr");
+        var stopWrites = HandoverRequest.newBuilder().setId(1).setStopWritesMs(1_000);
+        var addSchemas = SchemasRequest.newBuilder().setKeep(LostSchemas.getDefaultInstance());
+
+        try (var peer = new PeerClient(new SourceConfig("dr", link.getSettings()))) {
+            for (var request :
+                    List.of(
+                            PeerRequest.newBuilder().setHandover(stopWrites),
+                            PeerRequest.newBuilder().setSchemas(addSchemas))) {
+                request.setClusterId(second.image().clusterId()).setState(link.getPair().getOwn());
+                var envelope = LinkRequest.newBuilder().setLink("dr").setPeer(request);
+                assertThatThrownBy(() -> peer.send(envelope)).hasMessage(PeerClient.DENIED);
+            }
+        }
     }
 }

@@ -65,10 +65,13 @@ final class EnvelopeAuthorization {
         };
     }
 
-    /// Only a client that may set every password may join a pair, or read the users' SCRAM keys.
+    /// Only a client that may set every password may join a pair, read the users' SCRAM keys, take
+    /// the primary's role, or add schemas. A switchover can always be rolled back.
     private static boolean needsAlter(PeerRequest request) {
         return request.hasJoin()
                 || request.hasInspectState()
+                || (request.hasHandover() && !request.getHandover().hasCancel())
+                || request.getSchemas().hasKeep()
                 || request.getReadState().getWithKeys();
     }
 
