@@ -52,6 +52,10 @@ public final class SourceConfig {
                 || name.startsWith("sasl.");
     }
 
+    public static boolean isSecret(String name) {
+        return SECRET_NAME.matcher(name).find();
+    }
+
     public LinkSettings settings() {
         return settings;
     }
@@ -115,7 +119,7 @@ public final class SourceConfig {
     private String redact(String message) {
         var redacted = UrlSecrets.hide(message);
         for (var setting : settings.getClientConfigMap().entrySet()) {
-            if (SECRET_NAME.matcher(setting.getKey()).find()) {
+            if (isSecret(setting.getKey())) {
                 for (var word : SEPARATORS.split(setting.getValue())) {
                     if (!word.isEmpty() && !JAAS_SYNTAX.matches(word)) {
                         redacted = hide(word, redacted);

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
-import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.clients.admin.ScramMechanism;
 import org.jspecify.annotations.NullMarked;
 
 /// One pass that makes the standby's users and ACLs those of the primary. It takes access away
@@ -78,17 +77,22 @@ final class AccessCopy {
         }
         for (var user : image.users().values()) {
             var original = wanted.get(user.name());
-            if (user.equals(original) || isNeededByLink(user)) {
+            if (user.equals(original) || keepsPassword(user)) {
                 continue;
             }
             var deletions = new HashSet<>(user.credentials().keySet());
+            if (original == null && keepsAdministrator(user)) {
+                continue;
+            }
             // As on the primary, only its deletion ends the rights of an administrator.
-            if (original != null && (original.admin() || !user.admin())) {
+            if (original != null
+                    && (original.admin() || !user.admin() || keepsAdministrator(user))) {
                 deletions.removeAll(original.credentials().keySet());
                 if (primary.hasKeys()) {
                     revocations.add(new AlterUser(user.name(), original.credentials(), deletions));
                     continue;
                 }
+                deletions.addAll(replacedCredentials(user, original));
             }
             if (!deletions.isEmpty()) {
                 revocations.add(new AlterUser(user.name(), Map.of(), deletions));
@@ -96,36 +100,56 @@ final class AccessCopy {
         }
         for (var original : primary.hasKeys() ? wanted.values() : List.<UserImage>of()) {
             var user = image.user(original.name());
-            if (user == null || (user.admin() != original.admin() && !isNeededByLink(user))) {
+            if (user == null
+                    || (user.admin() != original.admin()
+                            && !keepsPassword(user)
+                            && !keepsAdministrator(user))) {
                 creations.add(new EnsureUser(original));
             }
         }
     }
 
-    private boolean isNeededByLink(UserImage user) {
-        if (!user.name().equals(login.user())) {
-            return false;
-        }
-        if (login.hasStalePassword()) {
+    /// The link's user keeps its credentials, so that somebody can still promote this cluster.
+    private List<ScramMechanism> replacedCredentials(UserImage user, UserImage original) {
+        var replaced = new ArrayList<ScramMechanism>();
+        original.credentials()
+                .forEach((mechanism, current) -> {
+                    var own = user.credentials().get(mechanism);
+                    if (own != null && !own.salt().equals(current.salt())) {
+                        replaced.add(mechanism);
+                    }
+                });
+        return user.name().equals(login.user()) ? List.of() : replaced;
+    }
+
+    private boolean keepsPassword(UserImage user) {
+        boolean isKept = user.name().equals(login.user()) && login.hasStalePassword();
+        if (isKept) {
             userProblems.add(
                     "The user %s keeps its former password here, because the primary's link still logs in with it. Repeat 'moldau link create %s --standby' with a current login"
                             .formatted(user.name(), link.name()));
         }
-        return login.hasStalePassword() || (losesPermission && user.admin());
+        return isKept;
+    }
+
+    private boolean keepsAdministrator(UserImage user) {
+        return losesPermission && user.admin() && user.name().equals(login.user());
     }
 
     /// @param mayGrant false to return only the changes that take access away
     private List<MetadataCommand> aclChanges(boolean mayGrant) {
-        var wanted = primary.state().acls();
+        var user = image.user(login.user());
+        var wanted =
+                losesPermission && (user == null || !user.admin())
+                        ? login.keepingAccess(primary.state().acls(), image.acls())
+                        : primary.state().acls();
         var changes = new ArrayList<MetadataCommand>();
-        Predicate<AclBinding> follows = acl -> !losesPermission || !login.dependsOn(acl);
         wanted.stream()
                 .filter(acl -> !image.acls().contains(acl))
-                .filter(follows)
                 .forEach(acl -> changes.add(new CreateAcl(acl)));
         image.acls()
                 .forEach(acl -> {
-                    if (!wanted.contains(acl) && follows.test(acl)) {
+                    if (!wanted.contains(acl)) {
                         changes.add(new DeleteAcl(acl));
                     }
                 });

@@ -6,6 +6,7 @@ import io.moldau.broker.acl.Resource;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.definition.AccessSettings;
+import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.setting.SuperUsers;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.Acls;
@@ -16,15 +17,22 @@ import io.moldau.proto.link.PeerLogin;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.JaasContext;
 import org.jspecify.annotations.NullMarked;
@@ -37,6 +45,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record LinkLogin(PeerLogin login, BrokerConfig config) {
     private static final String USER = "User:";
+    private static final List<AclOperation> OPERATIONS =
+            List.of(AclOperation.CLUSTER_ACTION, AclOperation.ALTER);
+    private static final ResourcePattern CLUSTER =
+            new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER.name(), PatternType.LITERAL);
 
     /// Describes the login with the client settings `settings` of the cluster that has `image`.
     ///
@@ -94,6 +106,24 @@ record LinkLogin(PeerLogin login, BrokerConfig config) {
                         .allMatch(LinkLogin::isLoopback);
     }
 
+    /// Returns true if sending `standby` over a connection with the settings `source` would reveal
+    /// a secret that this connection's own login does not.
+    static boolean revealsSecret(LinkSettings source, Map<String, String> standby) {
+        var mechanism =
+                standby.getOrDefault(SaslConfigs.SASL_MECHANISM, SaslConfigs.DEFAULT_SASL_MECHANISM)
+                        .strip();
+        boolean isLoginPublic =
+                protocolOf(standby).startsWith("SASL")
+                        && (mechanism.equals(SaslConfigs.GSSAPI_MECHANISM)
+                                || (mechanism.equals("PLAIN")
+                                        && standby.equals(source.getClientConfigMap())));
+        return !isConfidential(source)
+                && standby.keySet().stream()
+                        .filter(name ->
+                                !(isLoginPublic && name.equals(SaslConfigs.SASL_JAAS_CONFIG)))
+                        .anyMatch(SourceConfig::isSecret);
+    }
+
     private static boolean isLoopback(String address) {
         try {
             return HostPort.isLoopback(
@@ -115,11 +145,43 @@ record LinkLogin(PeerLogin login, BrokerConfig config) {
         return !login.getScramUser().isEmpty() && !login.getHasCurrentPassword();
     }
 
-    /// Returns true if the ACL is one of those that decide [#isAuthorized].
-    boolean dependsOn(AclBinding acl) {
-        var principal = acl.entry().principal();
+    /// Returns `wanted`, changed so that the principal keeps ClusterAction and Alter from the hosts
+    /// that `current` allows. The added ACLs name only the principal, so other users lose what the
+    /// primary has revoked for `User:*`. A new Deny ACL that would prevail over them is left out.
+    Set<AclBinding> keepingAccess(Set<AclBinding> wanted, Acls current) {
+        var result = new HashSet<>(wanted);
+        result.removeIf(acl -> decides(acl, AclPermissionType.DENY) && !current.contains(acl));
+        var allowing =
+                current.sorted().stream()
+                        .filter(acl -> decides(acl, AclPermissionType.ALLOW))
+                        .toList();
+        for (var operation : OPERATIONS) {
+            var hosts =
+                    allowing.stream()
+                            .map(AclBinding::entry)
+                            .filter(entry ->
+                                    entry.operation() == operation
+                                            || entry.operation() == AclOperation.ALL)
+                            .map(AccessControlEntry::host)
+                            .toList();
+            // Without an ACL, `allow.everyone.if.no.acl.found` has allowed every host.
+            for (var host : hosts.isEmpty() ? List.of("*") : hosts) {
+                var entry =
+                        new AccessControlEntry(
+                                login.getPrincipal(), host, operation, AclPermissionType.ALLOW);
+                result.add(new AclBinding(CLUSTER, entry));
+            }
+        }
+        return result;
+    }
+
+    private boolean decides(AclBinding acl, AclPermissionType permission) {
+        var entry = acl.entry();
         return acl.pattern().resourceType() == ResourceType.CLUSTER
-                && (principal.equals(login.getPrincipal()) || principal.equals(USER + "*"));
+                && entry.permissionType() == permission
+                && (entry.operation() == AclOperation.ALL || OPERATIONS.contains(entry.operation()))
+                && (entry.principal().equals(login.getPrincipal())
+                        || entry.principal().equals(USER + "*"));
     }
 
     /// Returns true if the principal has ClusterAction and Alter on this cluster from some host.
@@ -143,7 +205,7 @@ record LinkLogin(PeerLogin login, BrokerConfig config) {
         return Stream.concat(Stream.of("*"), onCluster.stream().map(acl -> acl.entry().host()))
                 .distinct()
                 .anyMatch(host ->
-                        Stream.of(AclOperation.CLUSTER_ACTION, AclOperation.ALTER)
+                        OPERATIONS.stream()
                                 .map(operation ->
                                         new AuthorizationRequest(
                                                 login.getPrincipal(),

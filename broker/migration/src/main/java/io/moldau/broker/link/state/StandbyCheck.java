@@ -32,6 +32,10 @@ public final class StandbyCheck {
     public StandbyCheck(LinkContext link, PeerClient peer, JoinRequest join) throws LinkException {
         this.link = link;
         this.config = peer.config();
+        if (LinkLogin.revealsSecret(config.settings(), join.getClientConfigMap())) {
+            throw new LinkException(
+                    "The primary needs the credentials for this cluster, but they are sent only over TLS. Use a listener with TLS in --from and --source-config.");
+        }
         var request =
                 PeerRequest.newBuilder()
                         .setClusterId(link.image().clusterId())

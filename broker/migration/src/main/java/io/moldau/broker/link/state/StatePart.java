@@ -27,7 +27,8 @@ enum StatePart {
     ACLS,
     QUOTAS,
     USERS,
-    /// Replaces [#USERS] where keys must not be sent.
+    /// Replaces [#USERS] where keys must not be sent. It has the salts, which SCRAM sends to any
+    /// client (RFC 5802, section 7), and which show that a password has changed.
     USERS_WITHOUT_KEYS,
     RESOURCES,
     BROKERS;
@@ -128,7 +129,7 @@ enum StatePart {
             var encoded = AccessCodec.encode(user).toBuilder();
             if (this != USERS) {
                 encoded.getCredentialsBuilderList()
-                        .forEach(each -> each.clearSalt().clearStoredKey().clearServerKey());
+                        .forEach(each -> each.clearStoredKey().clearServerKey());
             }
             state.addUsers(encoded);
         }

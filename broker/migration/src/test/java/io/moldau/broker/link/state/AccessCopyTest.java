@@ -6,15 +6,24 @@ import com.google.protobuf.ByteString;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.LinkFixture;
+import io.moldau.metadata.MetadataCommand.CreateAcl;
 import io.moldau.metadata.MetadataCommand.EnsureUser;
 import io.moldau.metadata.SaltedCredential;
 import io.moldau.metadata.UserImage;
+import io.moldau.proto.link.PeerLogin;
 import io.moldau.proto.link.ReadStateRequest;
 import io.moldau.proto.link.ReadStateResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +53,10 @@ class AccessCopyTest {
     }
 
     private AccessCopy copy(PeerConnection connection) throws LinkException {
+        return copy(connection, read(connection, List.of()).getLogin());
+    }
+
+    private AccessCopy copy(PeerConnection connection, PeerLogin login) throws LinkException {
         var response = read(connection, List.of());
         var state =
                 ClusterState.decode(
@@ -53,7 +66,7 @@ class AccessCopyTest {
         var copy =
                 new AccessCopy(
                         standby.controller(),
-                        new PeerState(state, response.getKeysProblem(), 0, response.getLogin()));
+                        new PeerState(state, response.getKeysProblem(), 0, login));
         copy.run();
         return copy;
     }
@@ -96,6 +109,65 @@ class AccessCopyTest {
                 .doesNotContain(
                         credential.storedKey().toString(StandardCharsets.ISO_8859_1),
                         credential.serverKey().toString(StandardCharsets.ISO_8859_1));
+    }
+
+    @Test
+    void withoutKeysAChangedPasswordStopsWorkingAndAnUnchangedOneStays() throws Exception {
+        var unchanged = user("unchanged", "secret", false);
+        primary.store.apply(new EnsureUser(unchanged));
+        primary.store.apply(new EnsureUser(user("changed", "new", false)));
+        standby.store.apply(new EnsureUser(unchanged));
+        standby.store.apply(new EnsureUser(user("changed", "old", false)));
+
+        copy(PLAINTEXT);
+
+        assertThat(standby.link.image().users()).isEqualTo(Map.of("unchanged", unchanged));
+    }
+
+    @Test
+    void onlyTheLinksUserKeepsTheRightsThatThePrimaryHasRevokedForAllUsers() throws Exception {
+        enableAuthorizer();
+        standby.store.apply(new CreateAcl(allowOnCluster("User:*", AclOperation.ALL)));
+        standby.store.apply(new CreateAcl(allowOnCluster("User:link", AclOperation.ALTER_CONFIGS)));
+
+        for (int pass = 0; pass < 2; pass++) {
+            assertThat(copy(TLS).aclProblems).singleElement().asString().contains("User:link");
+
+            assertThat(standby.link.image().acls().sorted())
+                    .containsExactlyInAnyOrder(
+                            allowOnCluster("User:link", AclOperation.CLUSTER_ACTION),
+                            allowOnCluster("User:link", AclOperation.ALTER));
+        }
+    }
+
+    @Test
+    void linksUserThatStaysAnAdministratorGetsItsNewPassword() throws Exception {
+        enableAuthorizer();
+        var demoted = user("link", "new", false);
+        primary.store.apply(new EnsureUser(demoted));
+        standby.store.apply(new EnsureUser(user("link", "old", true)));
+
+        copy(
+                TLS,
+                PeerLogin.newBuilder()
+                        .setPrincipal("User:link")
+                        .setScramUser("link")
+                        .setHasCurrentPassword(true)
+                        .build());
+
+        assertThat(standby.link.image().user("link"))
+                .isEqualTo(new UserImage("link", demoted.credentials(), true));
+    }
+
+    private void enableAuthorizer() {
+        standby.settings.put(
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+    }
+
+    private static AclBinding allowOnCluster(String principal, AclOperation operation) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                new AccessControlEntry(principal, "*", operation, AclPermissionType.ALLOW));
     }
 
     @Test
