@@ -1,6 +1,7 @@
 package io.moldau.metadata.link;
 
 import io.moldau.proto.link.Rewind;
+import io.moldau.proto.link.SavedDrop;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -60,6 +61,16 @@ public record RewindTable(PMap<String, Rewind> byPartition) {
         return rewind.getStage() == Rewind.Stage.SAVING;
     }
 
+    /// Returns the drops that a node can do now. A replica saves its records when it truncates
+    /// them.
+    public static List<SavedDrop> dueDrops(Rewind rewind, int nodeId) {
+        return rewind.containsUntruncated(nodeId)
+                ? List.of()
+                : rewind.getDropsList().stream()
+                        .filter(drop -> drop.getNodesList().contains(nodeId))
+                        .toList();
+    }
+
     /// Includes those of the partition's earlier rewinds in the same epoch.
     public static long savedRecords(Rewind rewind) {
         return rewind.getEarlierSavedRecords() + rewind.getSavedRecords();
@@ -93,11 +104,12 @@ public record RewindTable(PMap<String, Rewind> byPartition) {
         return new RewindTable(remaining);
     }
 
-    /// Keeps only the truncations that are due. The cluster may accept writes from now on.
+    /// Keeps only the truncations and drops that are due. The cluster may accept writes from now
+    /// on.
     RewindTable withoutPair() {
         var remaining = EMPTY;
         for (var rewind : all()) {
-            if (rewind.getUntruncatedCount() > 0) {
+            if (rewind.getUntruncatedCount() > 0 || rewind.getDropsCount() > 0) {
                 var ended = rewind.toBuilder().setPairEpoch(-1).setStage(Rewind.Stage.CANCELLED);
                 remaining = remaining.with(ended.build());
             }

@@ -5,6 +5,7 @@ import io.moldau.env.FailureCauses;
 import io.moldau.log.LogContext;
 import io.moldau.log.LogFiles;
 import io.moldau.log.PartitionLog;
+import io.moldau.log.layout.DroppedOffsets;
 import io.moldau.log.layout.PartitionDirectoryName;
 import io.moldau.log.layout.SavedRecords;
 import io.moldau.log.layout.StrayRecords;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,26 @@ public final class TruncatedCopies {
         return SavedRecords.in(context.disk(), root, topic);
     }
 
-    /// Only for an operator's command.
+    /// Lists the directory.
+    public List<SavedRecords> saved(Uuid topicId, TopicPartition partition) {
+        return SavedRecords.in(context.disk(), root, topicId, partition);
+    }
+
+    /// Durably removes offsets from saved records, and deletes their directory if no batch remains.
+    ///
+    /// @param ranges pairs of a first offset and an exclusive end
+    public void drop(SavedRecords saved, List<Long> ranges) throws IOException {
+        var dropped = DroppedOffsets.read(context.disk(), saved.path());
+        for (int i = 0; i < ranges.size(); i += 2) {
+            dropped.add(ranges.get(i), ranges.get(i + 1));
+        }
+        if (StrayRecords.hasBatchesBesides(saved.path(), dropped)) {
+            dropped.write(context.disk(), saved.path());
+        } else {
+            discard(saved);
+        }
+    }
+
     public void discard(SavedRecords saved) {
         var deleted = directories.newPath(saved.partition(), PartitionDirectoryName.DELETED);
         context.disk().rename(saved.path(), deleted);

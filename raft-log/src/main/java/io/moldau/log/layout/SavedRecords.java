@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 
 /// A stray directory with the records that a replica has saved for a rewind. They may exist in no
-/// topic, so only an operator removes them.
+/// topic, so they stay until an operator removes them or another place has them.
 ///
 /// Its file `saved-records` has one line: the topic, the partition and the five numbers below.
 ///
@@ -51,15 +52,28 @@ public record SavedRecords(
 
     /// Returns those of all topics that have had this name, in one log directory.
     public static List<SavedRecords> in(Disk disk, Path root, String topic) {
+        return withPrefix(disk, root, topic)
+                .filter(saved -> saved.partition().topic().equals(topic))
+                .toList();
+    }
+
+    /// Returns those of one partition in one log directory.
+    public static List<SavedRecords> in(
+            Disk disk, Path root, Uuid topicId, TopicPartition partition) {
+        return withPrefix(disk, root, partition.toString())
+                .filter(saved ->
+                        saved.topicId().equals(topicId) && saved.partition().equals(partition))
+                .toList();
+    }
+
+    private static Stream<SavedRecords> withPrefix(Disk disk, Path root, String prefix) {
         return disk.list(root).stream()
                 .filter(name ->
                         PartitionDirectoryName.parseStray(name)
                                 .filter(former ->
-                                        former.startsWith(topic) || topic.startsWith(former))
+                                        former.startsWith(prefix) || prefix.startsWith(former))
                                 .isPresent())
-                .flatMap(name -> read(disk, root.resolve(name)).stream())
-                .filter(saved -> saved.partition().topic().equals(topic))
-                .toList();
+                .flatMap(name -> read(disk, root.resolve(name)).stream());
     }
 
     /// Returns empty if the directory does not exist or is another kind of stray.

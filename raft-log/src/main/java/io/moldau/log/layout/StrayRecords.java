@@ -44,6 +44,12 @@ public final class StrayRecords {
         boolean visit(Record record, Outcome outcome);
     }
 
+    @FunctionalInterface
+    public interface BatchVisitor {
+        /// Returns false to end the read.
+        boolean visit(RecordBatch batch, Outcome outcome);
+    }
+
     private StrayRecords(Path directory, long fromOffset) {
         this.fromOffset = fromOffset;
         var names =
@@ -93,12 +99,49 @@ public final class StrayRecords {
     public static List<Path> read(Path directory, long fromOffset, Visitor visitor)
             throws IOException {
         long startOffset = StrayStartFile.read(Disk.system(), directory);
-        var reader = new StrayRecords(directory, Math.max(fromOffset, startOffset));
+        long from = Math.max(fromOffset, startOffset);
+        return readBatches(
+                directory,
+                from,
+                DroppedOffsets.read(Disk.system(), directory),
+                (batch, outcome) -> {
+                    for (var record : batch) {
+                        if (record.offset() >= from && !visitor.visit(record, outcome)) {
+                            return false;
+                        }
+                    }
+                    return true;
+                });
+    }
+
+    /// Like [#read], for the batches other than markers. The first one may have earlier or deleted
+    /// records.
+    public static List<Path> readBatches(
+            Path directory, long fromOffset, DroppedOffsets dropped, BatchVisitor visitor)
+            throws IOException {
+        var reader = new StrayRecords(directory, fromOffset);
         try {
-            return reader.scan(batch -> reader.visit(batch, visitor));
+            return reader.scan(
+                    batch -> dropped.contains(batch.baseOffset()) || reader.visit(batch, visitor));
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    /// Returns true if a batch other than a marker is not dropped, or cannot be read.
+    public static boolean hasBatchesBesides(Path directory, DroppedOffsets dropped)
+            throws IOException {
+        boolean[] isFound = {false};
+        var corrupt =
+                readBatches(
+                        directory,
+                        0,
+                        dropped,
+                        (_, _) -> {
+                            isFound[0] = true;
+                            return false;
+                        });
+        return isFound[0] || !corrupt.isEmpty();
     }
 
     /// @param end exclusive
@@ -129,18 +172,9 @@ public final class StrayRecords {
         return new Offsets(Math.max(bases.getMin(), start), end[0]);
     }
 
-    private boolean visit(RecordBatch batch, Visitor visitor) {
+    private boolean visit(RecordBatch batch, BatchVisitor visitor) {
         batch.ensureValid();
-        if (batch.isControlBatch()) {
-            return true;
-        }
-        var outcome = outcomeOf(batch);
-        for (var record : batch) {
-            if (record.offset() >= fromOffset && !visitor.visit(record, outcome)) {
-                return false;
-            }
-        }
-        return true;
+        return batch.isControlBatch() || visitor.visit(batch, outcomeOf(batch));
     }
 
     /// @param action returns false to end the scan

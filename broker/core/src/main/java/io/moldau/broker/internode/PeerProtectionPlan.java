@@ -13,6 +13,7 @@ import io.moldau.peer.PeerSecret;
 import io.moldau.peer.PeerSslEngineFactory;
 import io.moldau.peer.PeerTls;
 import io.moldau.proto.admin.AdminNodesGrpc;
+import io.moldau.proto.link.LogProbesGrpc;
 import io.moldau.proto.logstarts.LogStartsGrpc;
 import io.moldau.proto.share.SharePartitionsGrpc;
 import io.moldau.proto.trash.TrashedLogAgesGrpc;
@@ -230,6 +231,7 @@ public final class PeerProtectionPlan {
                         PlainTransport.SERVICE_NAME,
                         SharePartitionsGrpc.SERVICE_NAME,
                         LogStartsGrpc.SERVICE_NAME,
+                        LogProbesGrpc.SERVICE_NAME,
                         TrashedLogAgesGrpc.SERVICE_NAME,
                         AdminNodesGrpc.SERVICE_NAME));
     }

@@ -7,6 +7,7 @@ import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.failback.Origins;
 import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.broker.link.report.PairStatus;
+import io.moldau.broker.link.rewind.SavedDrops;
 import io.moldau.broker.link.schema.SchemaOperations;
 import io.moldau.broker.link.state.PeerConnection;
 import io.moldau.broker.link.state.StateService;
@@ -81,6 +82,10 @@ record PeerOperations(
                             .setSchemas(new SchemaOperations(link).handle(request.getSchemas()));
             case LIST_ORIGINS -> PeerResponse.newBuilder().setOrigins(Origins.of(link));
             case PROBE -> PeerResponse.newBuilder().setProbe(probes.probe(request.getProbe()));
+            case DROP_SAVED -> {
+                SavedDrops.request(link, request.getDropSaved());
+                yield PeerResponse.newBuilder();
+            }
             case KIND_NOT_SET -> PeerResponse.newBuilder();
         };
     }

@@ -265,7 +265,7 @@ record EnvelopeEvents(Supplier<ClusterImage> image)
             case READ_STATE ->
                     request.getReadState().getWithKeys() ? sentKeys(name, request) : null;
             case INSPECT_STATE -> null;
-            case LIST_ORIGINS, PROBE, KIND_NOT_SET -> null;
+            case LIST_ORIGINS, PROBE, DROP_SAVED, KIND_NOT_SET -> null;
         };
     }
 

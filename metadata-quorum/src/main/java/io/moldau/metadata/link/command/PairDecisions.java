@@ -53,6 +53,10 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
                     TransactionalIds.copy(link, change.getCopyTransactionalIds(), image);
             case RECORD_STATE -> PairStateDecisions.record(link, change, image);
             case BEGIN_REWINDS -> new RewindDecisions(image).begin(link, change);
+            case DROP_SAVED ->
+                    is(PairRole.PRIMARY)
+                            ? new RewindDecisions(image).drop(change.getDropSaved())
+                            : stale();
             case UNANSWERED -> recordUnanswered();
             case RECORD_CONTACT -> recordContact();
             case SCHEMAS ->

@@ -15,7 +15,6 @@ import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.Promotion;
 import io.moldau.proto.link.ReportPromotion;
-import io.moldau.proto.link.Rewind;
 import java.util.HashMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -79,7 +78,7 @@ final class PromotionDecisions {
         var rewinds = image.links().rewinds();
         for (var rewind : image.links().rewinds().all()) {
             if (RewindTable.isSaving(rewind)) {
-                var cancelled = rewind.toBuilder().setStage(Rewind.Stage.CANCELLED).clearProblems();
+                var cancelled = RewindDecisions.cancel(rewind.toBuilder(), image);
                 rewinds = rewinds.with(cancelled.build());
             }
         }

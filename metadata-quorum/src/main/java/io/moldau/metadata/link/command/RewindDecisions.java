@@ -12,6 +12,7 @@ import io.moldau.metadata.link.Pairs;
 import io.moldau.metadata.link.RewindTable;
 import io.moldau.metadata.tier.TieredLogs;
 import io.moldau.proto.link.BeginRewinds;
+import io.moldau.proto.link.DropSaved;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
@@ -21,8 +22,10 @@ import io.moldau.proto.link.Rewind.Stage;
 import io.moldau.proto.link.RewindOrBuilder;
 import io.moldau.proto.link.RewindTarget;
 import io.moldau.proto.link.RewindTask;
+import io.moldau.proto.link.SavedDrop;
 import io.moldau.proto.link.TierCut;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -65,6 +68,11 @@ public final class RewindDecisions {
     }
 
     private boolean isObsolete(Rewind rewind, long pairEpoch) {
+        if (rewind.getDropsList().stream()
+                .flatMap(drop -> drop.getNodesList().stream())
+                .anyMatch(image.nodes()::containsKey)) {
+            return false;
+        }
         var id = Uuid.fromString(rewind.getTopicId());
         return (image.topic(id) == null && !image.trash().contains(id))
                 || (rewind.getPairEpoch() != pairEpoch
@@ -88,6 +96,11 @@ public final class RewindDecisions {
                 Rewind.newBuilder()
                         .setTopicId(entry.getTopicId())
                         .setPartition(entry.getPartition())
+                        .setTopic(
+                                Objects.requireNonNull(
+                                                image.topic(Uuid.fromString(entry.getTopicId())))
+                                        .name())
+                        .addAllDrops(previous.getDropsList())
                         .setPairEpoch(change.getEpoch())
                         .setTask(
                                 RewindTask.newBuilder()
@@ -101,6 +114,61 @@ public final class RewindDecisions {
                                         : 0)
                         .setUnsavedEnd(isSameEpoch ? previous.getUnsavedEnd() : 0)
                         .putAllUntruncated(previous.getUntruncatedMap()));
+    }
+
+    Decision drop(DropSaved command) {
+        for (var entry : command.getEntriesList()) {
+            var id = LinkedTopicDecisions.parseId(entry.getTopicId());
+            var rewind = id == null ? null : table.get(id, entry.getPartition());
+            var drop = entry.getDrop();
+            if (rewind == null
+                    || rewind.getTask().getId() != drop.getRewindId()
+                    || drop.getRangesCount() % 2 != 0) {
+                return invalid(image, "The saved records have changed.");
+            }
+            table = table.with(withDrop(rewind.toBuilder(), drop, image).build());
+        }
+        return result();
+    }
+
+    /// Ends a rewind whose records stay in the topic, and which an export must therefore not print.
+    static Rewind.Builder cancel(Rewind.Builder rewind, ClusterImage image) {
+        var all =
+                SavedDrop.newBuilder()
+                        .setRewindId(rewind.getTask().getId())
+                        .addRanges(0)
+                        .addRanges(Long.MAX_VALUE);
+        return withDrop(rewind, all.build(), image).setStage(Stage.CANCELLED).clearProblems();
+    }
+
+    /// Saved records stay on a node when its replica moves, so all nodes are listed.
+    private static Rewind.Builder withDrop(
+            Rewind.Builder rewind, SavedDrop drop, ClusterImage image) {
+        return rewind.getDropsList().stream().anyMatch(each -> isSame(each, drop))
+                ? rewind
+                : rewind.addDrops(
+                        drop.toBuilder()
+                                .clearNodes()
+                                .addAllNodes(new TreeSet<>(image.nodes().keySet())));
+    }
+
+    private static boolean isSame(SavedDrop one, SavedDrop other) {
+        return one.getRewindId() == other.getRewindId()
+                && one.getRangesList().equals(other.getRangesList());
+    }
+
+    private static void onDropped(Rewind.Builder rewind, int nodeId, SavedDrop dropped) {
+        var drops = List.copyOf(rewind.getDropsList());
+        rewind.clearDrops();
+        for (var drop : drops) {
+            var nodes =
+                    drop.getNodesList().stream()
+                            .filter(node -> node != nodeId || !isSame(drop, dropped))
+                            .toList();
+            if (!nodes.isEmpty()) {
+                rewind.addDrops(drop.toBuilder().clearNodes().addAllNodes(nodes));
+            }
+        }
     }
 
     Decision report(ReportRewinds command) {
@@ -119,7 +187,9 @@ public final class RewindDecisions {
         var task = entry.getTask();
         boolean saves = RewindTable.isSaving(rewind) && task.equals(rewind.getTask());
         boolean truncates = task.equals(rewind.getUntruncatedMap().get(nodeId));
-        if (entry.hasProblem() && (saves || truncates)) {
+        if (entry.hasDropped()) {
+            onDropped(changed, nodeId, entry.getDropped());
+        } else if (entry.hasProblem() && (saves || truncates)) {
             changed.putProblems(nodeId, entry.getProblem());
         } else if (entry.hasSaved() && saves) {
             var savedBy = new TreeSet<>(rewind.getSavedByList());
@@ -186,7 +256,7 @@ public final class RewindDecisions {
         rewind.clearProblems();
         long offset = truncationOffset(rewind);
         if (offset < target.getSaveFrom() && !copiesAgain()) {
-            rewind.setStage(Stage.CANCELLED);
+            cancel(rewind, image);
             return;
         }
         rewind.setStage(Stage.TRUNCATING).setTruncatedTo(offset);

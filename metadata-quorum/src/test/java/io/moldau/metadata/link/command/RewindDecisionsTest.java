@@ -11,6 +11,7 @@ import io.moldau.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.moldau.metadata.link.Cuts;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.RewindLimit;
+import io.moldau.metadata.link.RewindTable;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.Cut;
 import io.moldau.proto.link.CutPart;
@@ -28,7 +29,9 @@ import io.moldau.proto.link.ReportRewinds;
 import io.moldau.proto.link.Rewind;
 import io.moldau.proto.link.Rewind.Stage;
 import io.moldau.proto.link.RewindTask;
+import io.moldau.proto.link.SavedDrop;
 import io.moldau.proto.link.StoreCut;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -274,5 +277,38 @@ class RewindDecisionsTest {
 
         assertThat(rewind().getStage()).isEqualTo(Stage.CANCELLED);
         assertThat(rewind().getUntruncatedMap()).isEmpty();
+        assertThat(RewindTable.dueDrops(rewind(), 1))
+                .singleElement()
+                .extracting(SavedDrop::getRangesList)
+                .isEqualTo(List.of(0L, Long.MAX_VALUE));
+    }
+
+    @Test
+    void offlineReplicaDropsSavedRecordsAfterItHasTruncatedAndEvenWithoutTheLink() {
+        image = Images.after(Images.fence(2, image), image);
+        apply(begin(5));
+        save(1, false);
+        truncate(1, truncationOf(1));
+        apply(pair(PairChange.newBuilder().setBeginPromotion(Step.getDefaultInstance())));
+        apply(pair(PairChange.newBuilder().setEndPromotion(Step.getDefaultInstance())));
+        var drop =
+                SavedDrop.newBuilder()
+                        .setRewindId(rewind().getTask().getId())
+                        .addRanges(5)
+                        .addRanges(7);
+        var change = PairChange.newBuilder();
+        change.getDropSavedBuilder().addEntriesBuilder().setTopicId(TOPIC_ID).setDrop(drop);
+
+        apply(pair(change));
+        apply(pair(change));
+        report(1, ReportRewinds.Entry.newBuilder().setDropped(drop));
+
+        assertThat(RewindTable.dueDrops(rewind(), 1)).isEmpty();
+        assertThat(RewindTable.dueDrops(rewind(), 2)).isEmpty();
+        truncate(2, truncationOf(2));
+        var unlinked = image.links().withoutLink("dr").rewinds().get(Images.id(1), 0);
+        assertThat(RewindTable.dueDrops(unlinked, 2)).hasSize(1);
+        report(2, ReportRewinds.Entry.newBuilder().setDropped(drop));
+        assertThat(rewind().getDropsList()).isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.broker.link.failback;
 
 import static io.moldau.broker.text.NameLists.summary;
 
+import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.CopiedTopics;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -56,6 +57,7 @@ public final class FailbackRun {
     private FailbackPlanner.@Nullable Result planned;
     private long plannedAtMs;
     private long nextAttemptMs;
+    private volatile boolean hasWarned;
 
     /// The latest attempt of [#maintain]; true if it has succeeded.
     private CompletableFuture<Boolean> background = CompletableFuture.completedFuture(false);
@@ -230,6 +232,19 @@ public final class FailbackRun {
 
     private boolean complete(Link current) throws LinkException {
         if (!catchUp.await(link).isEmpty() || !link.topics().stream().allMatch(Links::isActive)) {
+            return false;
+        }
+        try (var peer = new PeerClient(new SourceConfig(link.name(), current.getSettings()))) {
+            var primary = new Primary(link, peer, current.getPair().getOwn().getEpoch());
+            new DuplicateRemoval(primary, ClusterLogs.local(probes)).run();
+        } catch (LinkException e) {
+            if (!hasWarned) {
+                hasWarned = true;
+                LOGGER.atWarn()
+                        .addKeyValue("link", link.name())
+                        .addKeyValue("reason", e.getMessage())
+                        .log("cannot compare the saved records of the two clusters; retrying");
+            }
             return false;
         }
         advance(current, Phase.COMPLETE, stored().getPlan());

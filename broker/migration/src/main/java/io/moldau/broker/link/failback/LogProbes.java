@@ -3,6 +3,7 @@ package io.moldau.broker.link.failback;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.PeerServer;
+import io.moldau.proto.link.LogProbesGrpc;
 import io.moldau.proto.link.ProbeRequest;
 import io.moldau.proto.link.ProbeResponse;
 import org.jspecify.annotations.NullMarked;
@@ -12,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// package that a node without a link loads. Thread-safe.
 @NullMarked
 public final class LogProbes {
-    static final String SERVICE_NAME = "moldau.link.LogProbes";
-
     private final ReplicaManager replicaManager;
     private volatile @Nullable PeerChannels channels;
 
@@ -24,7 +23,7 @@ public final class LogProbes {
     /// Enables calls to other nodes, and serves theirs.
     public void connect(PeerServer server, PeerChannels peerChannels) {
         channels = peerChannels;
-        server.serve(SERVICE_NAME, () -> ProbeRouter.serviceOf(replicaManager));
+        server.serve(LogProbesGrpc.SERVICE_NAME, () -> ProbeRouter.serviceOf(replicaManager));
     }
 
     /// Blocks for a few seconds at most.

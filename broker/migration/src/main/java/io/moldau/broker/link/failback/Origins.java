@@ -40,6 +40,11 @@ public final class Origins {
                 }
             }
         }
+        for (var rewind : image.links().rewinds().all()) {
+            if (!rewind.getTask().getCopiesAgain() && SavedBatches.exist(rewind, image)) {
+                origins.addSaved(SavedBatches.probeOf(rewind));
+            }
+        }
         return origins.build();
     }
 

@@ -3,6 +3,7 @@ package io.moldau.broker.link.failback;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.proto.link.DropSaved;
 import io.moldau.proto.link.ListOrigins;
 import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.PeerRequest;
@@ -21,6 +22,10 @@ record Primary(LinkContext link, PeerClient peer, long epoch) {
     TopicOrigins origins() throws LinkException {
         return call(PeerRequest.newBuilder().setListOrigins(ListOrigins.getDefaultInstance()))
                 .getOrigins();
+    }
+
+    void drop(DropSaved request) throws LinkException {
+        call(PeerRequest.newBuilder().setDropSaved(request));
     }
 
     ClusterLogs logs() {

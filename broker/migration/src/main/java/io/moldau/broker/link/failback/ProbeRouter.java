@@ -1,11 +1,7 @@
 package io.moldau.broker.link.failback;
 
-import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
 import io.moldau.broker.partition.ReplicaManager;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
@@ -13,6 +9,7 @@ import io.moldau.metadata.PartitionImage;
 import io.moldau.peer.PeerChannels;
 import io.moldau.peer.UnaryCalls;
 import io.moldau.proto.link.LogProbe;
+import io.moldau.proto.link.LogProbesGrpc;
 import io.moldau.proto.link.ProbeRequest;
 import io.moldau.proto.link.ProbeResponse;
 import io.moldau.proto.link.ProbeResult;
@@ -26,21 +23,14 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Sends each probe to the leader of its partition, which may be this node.
+/// Sends each probe to the leader of its partition, or to a node that has its saved records. That
+/// may be this node.
 @NullMarked
 final class ProbeRouter {
     /// Both are shorter than the timeout of the other cluster's request.
     private static final long PROBE_TIMEOUT_MS = 8_000;
 
     private static final long CALL_TIMEOUT_MS = 10_000;
-
-    private static final MethodDescriptor<ProbeRequest, ProbeResponse> METHOD =
-            MethodDescriptor.newBuilder(
-                            ProtoUtils.marshaller(ProbeRequest.getDefaultInstance()),
-                            ProtoUtils.marshaller(ProbeResponse.getDefaultInstance()))
-                    .setType(MethodDescriptor.MethodType.UNARY)
-                    .setFullMethodName(LogProbes.SERVICE_NAME + "/Probe")
-                    .build();
 
     private final ReplicaManager replicaManager;
     private final @Nullable PeerChannels channels;
@@ -78,7 +68,12 @@ final class ProbeRouter {
 
     private static int leaderOf(LogProbe probe, ClusterImage image) {
         try {
-            var topic = image.topic(Uuid.fromString(probe.getTopicId()));
+            var id = Uuid.fromString(probe.getTopicId());
+            var rewind = image.links().rewinds().get(id, probe.getPartition());
+            if (probe.hasSaved() && rewind != null) {
+                return SavedBatches.holderOf(rewind, image);
+            }
+            var topic = image.topic(id);
             return topic == null || !topic.hasPartition(probe.getPartition())
                     ? PartitionImage.NO_LEADER
                     : topic.partitions().get(probe.getPartition()).leader();
@@ -103,9 +98,10 @@ final class ProbeRouter {
         if (address == null || channels == null) {
             return CompletableFuture.completedFuture(ProbeResponse.getDefaultInstance());
         }
-        var options = CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        var call = channels.to(address).newCall(METHOD, options);
-        return UnaryCalls.call(observer -> ClientCalls.asyncUnaryCall(call, request, observer));
+        var stub =
+                LogProbesGrpc.newStub(channels.to(address))
+                        .withDeadlineAfter(CALL_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return UnaryCalls.call(observer -> stub.probe(request, observer));
     }
 
     private static CompletableFuture<ProbeResponse> probeLocally(
@@ -115,8 +111,12 @@ final class ProbeRouter {
             results.add(
                     CompletableFuture.supplyAsync(
                                     () ->
-                                            PartitionProbe.run(
-                                                    replicaManager, probe, request.getCommitted()),
+                                            probe.hasSaved()
+                                                    ? SavedBatches.read(replicaManager, probe)
+                                                    : PartitionProbe.run(
+                                                            replicaManager,
+                                                            probe,
+                                                            request.getCommitted()),
                                     Thread::startVirtualThread)
                             .orTimeout(PROBE_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                             .exceptionally(_ -> PartitionProbe.UNAVAILABLE));
@@ -130,15 +130,23 @@ final class ProbeRouter {
     }
 
     static ServerServiceDefinition serviceOf(ReplicaManager replicaManager) {
-        ServerCalls.UnaryMethod<ProbeRequest, ProbeResponse> handler =
-                (request, observer) ->
-                        UnaryCalls.serve(
-                                request.getClusterId(),
-                                replicaManager.image().clusterId(),
-                                observer,
-                                () -> probeLocally(replicaManager, request));
-        return ServerServiceDefinition.builder(LogProbes.SERVICE_NAME)
-                .addMethod(METHOD, ServerCalls.asyncUnaryCall(handler))
-                .build();
+        return new Service(replicaManager).bindService();
+    }
+
+    private static final class Service extends LogProbesGrpc.LogProbesImplBase {
+        private final ReplicaManager replicaManager;
+
+        Service(ReplicaManager replicaManager) {
+            this.replicaManager = replicaManager;
+        }
+
+        @Override
+        public void probe(ProbeRequest request, StreamObserver<ProbeResponse> observer) {
+            UnaryCalls.serve(
+                    request.getClusterId(),
+                    replicaManager.image().clusterId(),
+                    observer,
+                    () -> probeLocally(replicaManager, request));
+        }
     }
 }

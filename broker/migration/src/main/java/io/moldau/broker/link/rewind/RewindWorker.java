@@ -71,7 +71,11 @@ public final class RewindWorker {
             if (isInvolved) {
                 Tasks.runSafely(this::runOnce, LOGGER, "rewind failed");
             }
-            signal.await(isInvolved ? RETRY_MS : IDLE_MS);
+            boolean drops = SavedDrops.isDue(node.image(), node.nodeId());
+            if (drops) {
+                Tasks.runSafely(this::dropAll, LOGGER, "rewind failed");
+            }
+            signal.await(isInvolved || drops ? RETRY_MS : IDLE_MS);
         }
     }
 
@@ -88,10 +92,37 @@ public final class RewindWorker {
                 stepAll(node.image());
             }
         } catch (LinkException e) {
-            LOGGER.atDebug()
-                    .addKeyValue("reason", e.getMessage())
-                    .log("cannot report rewinds; retrying");
+            logUnreported(e);
         }
+    }
+
+    private void dropAll() {
+        var report = ReportRewinds.newBuilder().setNodeId(node.nodeId());
+        int ranges = 0;
+        try {
+            for (var rewind : node.image().links().rewinds().all()) {
+                for (var drop : RewindTable.dueDrops(rewind, node.nodeId())) {
+                    if (!signal.isStopped() && SavedDrops.run(replicas, rewind, drop)) {
+                        report.addEntries(
+                                entryOf(rewind).setDropped(drop.toBuilder().clearNodes()));
+                        ranges += drop.getRangesCount();
+                    }
+                    if (ranges >= REPORT_ENTRIES) {
+                        submit(report);
+                        ranges = 0;
+                    }
+                }
+            }
+            submit(report);
+        } catch (LinkException e) {
+            logUnreported(e);
+        }
+    }
+
+    private static void logUnreported(LinkException e) {
+        LOGGER.atDebug()
+                .addKeyValue("reason", e.getMessage())
+                .log("cannot report rewinds; retrying");
     }
 
     private void stepAll(ClusterImage image) throws LinkException {
