@@ -43,15 +43,14 @@ class ClientsFollowIT {
                         KINDS + " metadata.recovery.strategy=rebootstrap"));
         var python = AcceptanceSupport.client("python").resolve("bin/python");
         following.add(
-                FollowingProcess.python(
-                        "librdkafka-2.14",
-                        python,
-                        servers,
-                        "idempotent classic assigned consumer"));
+                FollowingProcess.python("librdkafka-2.14", python, servers, "idempotent assigned"));
         // It can keep the address of a coordinator that has the same node ID in both clusters.
         restarted.add(
                 FollowingProcess.python(
-                        "librdkafka-2.14-transactions", python, servers, "transactional"));
+                        "librdkafka-2.14-coordinated",
+                        python,
+                        servers,
+                        "transactional classic consumer"));
         // Version 2.0 can overwrite a bootstrap address, and has no leader epochs.
         restarted.add(
                 FollowingProcess.python(
