@@ -109,6 +109,7 @@ final class PairPromotion {
 
     private boolean needsFailback() {
         return link.hasPromotion()
+                && !link.getPair().getContact().getPeerHasLeft()
                 && !(isPeerFenced() && link.getPair().getPeer().getRole() == PairRole.STANDBY);
     }
 
@@ -143,6 +144,12 @@ final class PairPromotion {
         }
         notices.add(
                 "Restart the transactional producers, because no transaction of the former primary continues here, and librdkafka's idempotent ones, which fail if their records are missing.");
+        if (link.getPair().getContact().getPeerHasLeft()) {
+            notices.add(
+                    "The other cluster is no longer part of this pair, so it is not fenced, and the two are separate clusters. To end the pair here, run: moldau link delete %s -b %s"
+                            .formatted(link.getName(), address));
+            return notices;
+        }
         notices.add(
                 isPeerFenced()
                         ? "The former primary has stopped its writes."

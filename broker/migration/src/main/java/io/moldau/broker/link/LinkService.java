@@ -66,7 +66,9 @@ public final class LinkService {
                     .setNowMs(context.clock().wallMs())
                     .build();
         } catch (LinkException e) {
-            return error(e.getMessage(), e.isRetriable());
+            return error(e.getMessage(), e.isRetriable()).toBuilder()
+                    .setNotInPair(e.isNotInPair())
+                    .build();
         }
     }
 

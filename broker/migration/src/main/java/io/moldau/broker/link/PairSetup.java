@@ -125,6 +125,9 @@ record PairSetup(LinkContext link) {
                     PairChange.newBuilder().setLeave(PairChange.Step.getDefaultInstance()));
             return "The copied users, ACLs, quotas and schemas stay. The primary reports a missing standby until it gets a new one, or its link is deleted too.";
         }
+        if (pair.getContact().getPeerHasLeft()) {
+            return "The other cluster had already left the pair.";
+        }
         return pair.getPeer().getEpoch() < pair.getOwn().getEpoch()
                 ? "The former primary has not learned of the promotion, and can no longer be fenced. If it runs again, keep clients away from it."
                 : "The other cluster keeps its link and rejects writes. Delete the link there too.";

@@ -106,7 +106,7 @@ record PeerOperations(
                 || !current.hasPair()
                 || !current.getSourceClusterId().equals(request.getClusterId())
                 || !current.getPair().getOwn().getPairId().equals(request.getState().getPairId())) {
-            throw new LinkException(
+            throw LinkException.notInPair(
                     "the cluster %s is not part of this pair. Its link %s was deleted, or has another standby, or the address belongs to another cluster"
                             .formatted(link.image().clusterId(), link.name()));
         }

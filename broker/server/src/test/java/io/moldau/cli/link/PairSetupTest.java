@@ -50,6 +50,20 @@ class PairSetupTest {
     }
 
     @Test
+    void promotionAfterThePrimaryHasLeftSaysThatTheClustersAreSeparate() {
+        standby.standByFor(primary);
+        primary.run("link delete dr");
+        LinkNode.eventually()
+                .until(() ->
+                        standby.image().links().pairLink().getPair().getContact().getPeerHasLeft());
+
+        assertThat(standby.run("link promote dr --force"))
+                .contains("separate clusters", "moldau link delete dr")
+                .doesNotContain("link failback");
+        assertThat(standby.run("link delete dr")).contains("had already left");
+    }
+
+    @Test
     void newStandbyReplacesOnlyOneThatHasLeft(@TempDir Path directory) throws Exception {
         standby.standByFor(primary);
         try (var other = new LinkNode(directory)) {

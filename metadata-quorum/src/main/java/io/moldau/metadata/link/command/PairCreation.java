@@ -29,6 +29,12 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
                     "The cluster is part of the pair %1$s in the role %2$s; 'moldau link status %1$s' shows the next step."
                             .formatted(name, existing.getPair().getOwn().getRole()));
         }
+        if (existing != null && existing.hasPair() && !isSame(existing)) {
+            return invalid(
+                    image,
+                    "The pair %s now has other clusters. To add the cluster that -b names again, delete its link and its topics first."
+                            .formatted(name));
+        }
         var other =
                 image.links().links().values().stream()
                         .filter(link -> !isSame(link))

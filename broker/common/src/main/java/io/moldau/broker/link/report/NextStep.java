@@ -19,6 +19,11 @@ public record NextStep(String purpose, String command) {
         if (status.progress().condition() == LinkCondition.SWITCHING && !status.hasLostContact()) {
             return (link.hasCutover() ? own : peer).run("To follow the switchover", "switchover");
         }
+        if (status.hasPeerLeft() && status.hasLostContact()) {
+            return Pairs.is(link, PairRole.PRIMARY)
+                    ? own.run("To end the pair, unless you create a new standby", "delete")
+                    : own.promote("To keep the topics as a separate cluster");
+        }
         return switch (link.getPair().getOwn().getRole()) {
             case PRIMARY -> ofPrimary(status, peer);
             case STANDBY, UNRECOGNIZED -> ofStandby(status, own);

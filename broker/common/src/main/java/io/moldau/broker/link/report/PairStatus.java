@@ -121,6 +121,11 @@ public record PairStatus(LinkProgress progress) {
         return ageMs == null ? ageOf(pair().getSinceMs()) : ageMs;
     }
 
+    /// Returns true if the other cluster has deleted its link, or has replaced this one.
+    boolean hasPeerLeft() {
+        return pair().getContact().getPeerHasLeft();
+    }
+
     boolean hasLostContact() {
         return withoutContactMs() > CONTACT_LOST_AFTER_MS;
     }
@@ -201,6 +206,10 @@ public record PairStatus(LinkProgress progress) {
 
     /// Returns sentences for what the pair lacks, apart from [LinkProgress#problems()].
     public List<String> problems() {
+        if (hasPeerLeft() && hasLostContact()) {
+            return List.of(
+                    "The other cluster is no longer part of this pair: its link was deleted, it has another standby, or its address now belongs to another cluster.");
+        }
         var problems = new ArrayList<String>();
         if (is(PairRole.FENCED)) {
             problems.add(

@@ -4,23 +4,38 @@ package io.moldau.broker.link.common;
 public final class LinkException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private final boolean retriable;
-
-    public LinkException(String message) {
-        this(message, false);
+    private enum Kind {
+        PERMANENT,
+        RETRIABLE,
+        NOT_IN_PAIR
     }
 
-    private LinkException(String message, boolean retriable) {
+    private final Kind kind;
+
+    public LinkException(String message) {
+        this(message, Kind.PERMANENT);
+    }
+
+    private LinkException(String message, Kind kind) {
         super(message, null, false, false);
-        this.retriable = retriable;
+        this.kind = kind;
     }
 
     /// Returns a failure that may disappear when the operation is repeated.
     public static LinkException retriable(String message) {
-        return new LinkException(message, true);
+        return new LinkException(message, Kind.RETRIABLE);
+    }
+
+    /// Returns the failure of a request between two clusters that are no longer a pair.
+    public static LinkException notInPair(String message) {
+        return new LinkException(message, Kind.NOT_IN_PAIR);
+    }
+
+    public boolean isNotInPair() {
+        return kind == Kind.NOT_IN_PAIR;
     }
 
     public boolean isRetriable() {
-        return retriable;
+        return kind == Kind.RETRIABLE;
     }
 }

@@ -89,6 +89,9 @@ public final class PeerClient implements AutoCloseable {
                 chooseAnother(); // The node may be cut off from its quorum.
             }
             var message = "the other cluster has responded: " + response.getError();
+            if (response.getNotInPair()) {
+                throw LinkException.notInPair(message);
+            }
             throw response.getRetriable()
                     ? LinkException.retriable(message)
                     : new LinkException(message);

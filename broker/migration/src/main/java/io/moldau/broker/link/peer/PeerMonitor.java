@@ -75,7 +75,9 @@ public final class PeerMonitor implements Runnable {
             }
             contact = contact.toBuilder().setProblem(problem).build();
             if (isController && !signal.isStopped() && !problem.equals(stored.getProblem())) {
-                record(current, stored.toBuilder().setProblem(problem));
+                record(
+                        current,
+                        stored.toBuilder().setProblem(problem).setPeerHasLeft(e.isNotInPair()));
             }
         }
     }

@@ -1,5 +1,8 @@
 package io.moldau.broker.link.sync;
 
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import static io.moldau.cli.text.Words.count;
 import static io.moldau.broker.text.NameLists.summary;
 
 import io.moldau.broker.link.client.SourceConfig;
@@ -55,7 +58,9 @@ public final class SourceCheck {
         try (var source = new SourceCluster(config)) {
             var check = new SourceCheck(link, source);
             var partitionCounts = check.checkTopics(remedyForExistingTopics(isPair, hasOwnId));
-            if (!isPair) {
+            if (isPair) {
+                check.requireGroups();
+            } else {
                 check.checkGroups();
                 check.checkAccess();
                 check.notices.add(
@@ -177,6 +182,23 @@ public final class SourceCheck {
         var linked = link.image().links().topic(name);
         return link.image().topic(name) != null
                 && (linked == null || !linked.getLink().equals(link.name()));
+    }
+
+    /// A switchover compares the offsets of all groups.
+    private void requireGroups() throws LinkException {
+        var groups = source.get(source.admin().listGroups().valid(), "list the source's groups");
+        var ids = groups.stream().map(GroupListing::groupId).toList();
+        var denied = new TreeSet<String>();
+        source.admin().describeClassicGroups(ids).describedGroups().forEach((id, described) -> {
+            if (SourceCluster.attempt(described).failure() instanceof GroupAuthorizationException) {
+                denied.add(id);
+            }
+        });
+        if (!denied.isEmpty()) {
+            throw new LinkException(
+                    "The link needs the operation Describe on all groups of the primary, and lacks it on %s."
+                            .formatted(count(denied.size(), "group")));
+        }
     }
 
     private void checkGroups() throws LinkException {
