@@ -2,7 +2,7 @@ package io.moldau.broker.link.report;
 
 import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.link.LinkDisplay;
+import io.moldau.metadata.LinkDisplay;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Link;

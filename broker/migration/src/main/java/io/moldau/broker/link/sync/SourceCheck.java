@@ -1,8 +1,5 @@
 package io.moldau.broker.link.sync;
 
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
-import static io.moldau.cli.text.Words.count;
 import static io.moldau.broker.text.NameLists.summary;
 
 import io.moldau.broker.link.client.SourceConfig;
@@ -19,9 +16,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -189,15 +188,19 @@ public final class SourceCheck {
         var groups = source.get(source.admin().listGroups().valid(), "list the source's groups");
         var ids = groups.stream().map(GroupListing::groupId).toList();
         var denied = new TreeSet<String>();
-        source.admin().describeClassicGroups(ids).describedGroups().forEach((id, described) -> {
-            if (SourceCluster.attempt(described).failure() instanceof GroupAuthorizationException) {
-                denied.add(id);
-            }
-        });
+        source.admin()
+                .describeClassicGroups(ids)
+                .describedGroups()
+                .forEach((id, described) -> {
+                    if (SourceCluster.attempt(described).failure()
+                            instanceof GroupAuthorizationException) {
+                        denied.add(id);
+                    }
+                });
         if (!denied.isEmpty()) {
             throw new LinkException(
-                    "The link needs the operation Describe on all groups of the primary, and lacks it on %s."
-                            .formatted(count(denied.size(), "group")));
+                    "The link needs the operation Describe on all groups of the primary, and lacks it on %s of them."
+                            .formatted(denied.size()));
         }
     }
 

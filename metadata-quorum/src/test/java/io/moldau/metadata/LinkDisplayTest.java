@@ -1,8 +1,7 @@
-package io.moldau.metadata.link;
+package io.moldau.metadata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.moldau.metadata.ClusterImage;
 import io.moldau.proto.link.FailbackPlan;
 import io.moldau.proto.link.Link;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
-package io.moldau.metadata.link;
+package io.moldau.metadata;
 
-import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.PartitionImage;
+import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
+import io.moldau.metadata.link.RewindTable;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.Progress;
