@@ -71,7 +71,7 @@ final class PairLedger {
             var lines = cluster.run("strays export " + topic).lines();
             for (var line : lines.filter(each -> each.startsWith("{")).toList()) {
                 var record = json.readTree(line);
-                if (!record.path("transaction").asText().matches("aborted|open")) {
+                if (!record.path("transaction").asText().matches("aborted|pending")) {
                     saved.get(new TopicPartition(topic, record.get("partition").asInt()))
                             .add(
                                     new Stored(
