@@ -189,6 +189,24 @@ public record Links(
         return new Links(links.minus(name), remaining, earlyProducerIdEnd, rewinds.withoutPair());
     }
 
+    /// Returns the links of a cluster that is restored from this one. It is not part of the pair,
+    /// and must not contact the peer. The copies of a standby remain those of a plain link.
+    public Links withoutPair() {
+        if (pairLink == null) {
+            return this;
+        }
+        return pairLink.getPromoted()
+                ? withoutLink(pairLink.getName())
+                : with(
+                        pairLink.toBuilder()
+                                .clearPair()
+                                .clearCut()
+                                .clearStagedCut()
+                                .clearCutProblem()
+                                .clearPromotion()
+                                .build());
+    }
+
     /// Handles the deletion of a topic. The link copies it again unless it was promoted.
     public Links withoutTopic(String name) {
         var topic = topic(name);

@@ -77,12 +77,10 @@ public final class PairFence {
                     administratorIf(!(role instanceof Role.Controller));
             case MetadataCommand.AlterConfigs alter -> ofConfigs(alter.resource());
             case MetadataCommand.ChangeBackups(var change) ->
-                    administratorIf(
-                            (change.hasBeginRestore() || change.hasPublishTopics())
-                                    && !isRestoringCluster(image));
-            case MetadataCommand.LoadRestoredMetadata _, MetadataCommand.ChangeRegistry _ ->
-                    administratorIf(!isRestoringCluster(image));
-            case MetadataCommand.RestoreTopic _,
+                    administratorIf(change.hasBeginRestore() || change.hasPublishTopics());
+            case MetadataCommand.LoadRestoredMetadata _,
+                    MetadataCommand.ChangeRegistry _,
+                    MetadataCommand.RestoreTopic _,
                     MetadataCommand.ImportFromKafka _,
                     MetadataCommand.AlterUser _,
                     MetadataCommand.EnsureUser _,
@@ -169,11 +167,6 @@ public final class PairFence {
 
     private static Writer administratorIf(boolean isCopiedState) {
         return isCopiedState ? Writer.ADMINISTRATOR : Writer.NONE;
-    }
-
-    /// The backup's link, with its role, may be restored before the rest.
-    private static boolean isRestoringCluster(ClusterImage image) {
-        return image.backups().isRestoringCluster();
     }
 
     private static boolean beginsTransaction(MetadataCommand command, ClusterImage image) {

@@ -43,7 +43,7 @@ final class RestoredMetadata {
 
     /// Returns the links, paused, because the old cluster may still run them.
     static LinksSnapshot links(StoredBackup backup, Restore restore) {
-        var links = backup.metadata().image().links();
+        var links = backup.metadata().image().links().withoutPair();
         var restored =
                 restore.getTopicsList().stream()
                         .map(RestoredTopic::getName)

@@ -66,12 +66,14 @@ final class EnvelopeAuthorization {
     }
 
     /// Only a client that may set every password may join a pair, read the users' SCRAM keys, take
-    /// the primary's role, or add schemas. A switchover can always be rolled back.
+    /// the primary's role, add schemas, or drop saved records. A switchover can always be rolled
+    /// back.
     private static boolean needsAlter(PeerRequest request) {
         return request.hasJoin()
                 || request.hasInspectState()
                 || (request.hasHandover() && !request.getHandover().hasCancel())
                 || request.getSchemas().hasKeep()
+                || request.hasDropSaved()
                 || request.getReadState().getWithKeys();
     }
 

@@ -21,9 +21,6 @@ public record SchemaOperations(LinkContext link) {
     static final int PAGE_BYTES = 512 << 10;
 
     public SchemasResponse handle(SchemasRequest request) throws LinkException {
-        if (link.image().backups().isRestoringCluster()) {
-            throw LinkException.retriable("its schemas are being restored from a backup");
-        }
         return switch (request.getKindCase()) {
             case SUMMARIZE -> summarize(request.getSummarize());
             case LIST -> list(request.getList());
