@@ -54,6 +54,23 @@ class PairCutTest {
     }
 
     @Test
+    void firstCutWithARestoredTopicIncludesItsOldTransactions() throws Exception {
+        primary = new LinkNode(directory.resolve("primary"), "topic.trash.retention.ms=3600000");
+        standby = new LinkNode(directory.resolve("standby"));
+        primary.createTopic("orders", Map.of());
+        primary.transact("orders", true, "old");
+        primary.awaitRecords("orders", "0=old");
+        primary.run("topics delete orders");
+        standby.standByFor(primary);
+        primary.run("topics undelete orders");
+        standby.run("link status dr --wait");
+
+        standby.run("link promote dr --force");
+
+        assertThat(standby.read("orders")).containsExactly("0=old");
+    }
+
+    @Test
     void standbyWithAFullDiskDeletesWhatOnlyItsCutKeeps() throws Exception {
         primary = new LinkNode(directory.resolve("primary"));
         standby = new LinkNode(directory.resolve("standby"), listener);

@@ -233,7 +233,16 @@ public final class CutCopier {
         if (known != null) {
             request.addAllGroupDigests(known.groupDigests());
         }
-        var snapshot = Snapshot.read(link, source, request, previous);
+        var snapshot = Snapshot.read(link, source, request.clone(), previous);
+        if (!snapshot.topicsWithRecordsNewSince(previous).isEmpty()) {
+            previous = snapshot;
+            snapshot = Snapshot.read(link, source, request, previous);
+            var added = snapshot.topicsWithRecordsNewSince(previous);
+            if (!added.isEmpty()) {
+                throw new Snapshot.UnavailableException(
+                        "a pause in the creation of topics such as " + NameLists.summary(added));
+            }
+        }
         latest = snapshot;
         return new Pending(previous, snapshot, known);
     }
@@ -299,8 +308,7 @@ public final class CutCopier {
 
     private static PartitionCut cutOf(CutResponse.Topic topic, int partition, Pending next) {
         var cut = PartitionCut.newBuilder();
-        var earlier = next.previous().topics().get(topic.getName());
-        if (earlier != null && earlier.getTopicId().equals(topic.getTopicId())) {
+        if (next.previous().has(topic)) {
             var name = new TopicPartition(topic.getName(), partition);
             cut.setOffset(next.previous().ends().getOrDefault(name, 0L))
                     .setStableOffset(next.previous().stableOffsets().getOrDefault(name, 0L));

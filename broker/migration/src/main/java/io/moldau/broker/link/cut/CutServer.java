@@ -21,6 +21,7 @@ import io.moldau.proto.link.CutResponse;
 import io.moldau.proto.link.PairRole;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
@@ -53,7 +54,7 @@ public final class CutServer {
                 throw LinkException.retriable("the cluster is not the primary");
             }
             server = new CutServer(request, state.image());
-            long digest = mix(server.addTopics(), server.addProducers());
+            long digest = mix(server.topicsDigest(), server.addProducers());
             digest = mix(mix(digest, link.nodeId()), state.offsets().version());
             var groups = server.shareGroupDigests();
             server.response
@@ -64,31 +65,49 @@ public final class CutServer {
                 server.addGroups(state.offsets(), groups);
             }
         }
-        var waitingFor = request.getProbe() ? "" : server.awaitMarkers(link);
-        return waitingFor.isEmpty()
-                ? server.response.build()
-                : CutResponse.newBuilder().setWaitingFor(waitingFor).build();
+        if (!request.getProbe()) {
+            var waitingFor = server.awaitMarkers(link);
+            if (!waitingFor.isEmpty()) {
+                return CutResponse.newBuilder().setWaitingFor(waitingFor).build();
+            }
+            server.addTopics(link.image());
+        }
+        return server.response.build();
     }
 
     private List<TopicImage> topics() {
         return image.topics().stream().filter(topic -> !topic.internal()).toList();
     }
 
-    private long addTopics() {
-        var topics = topics();
+    private long topicsDigest() {
         long digest = 1;
-        for (var topic : topics) {
+        for (var topic : topics()) {
             digest += mix(topic.id().getLeastSignificantBits(), topic.partitions().size());
         }
-        if (!request.getProbe() && digest != request.getTopicsDigest()) {
-            topics.forEach(topic ->
+        return digest;
+    }
+
+    /// @param later an image in which the snapshot's markers are committed
+    private void addTopics(ClusterImage later) {
+        long digest = 1;
+        for (var topic : topics()) {
+            var added =
                     response.addTopicsBuilder()
                             .setName(topic.name())
                             .setTopicId(topic.id().toString())
-                            .setPartitionCount(topic.partitions().size()));
+                            .setPartitionCount(topic.partitions().size());
+            var leaders = Objects.requireNonNullElse(later.topic(topic.id()), topic).partitions();
+            long hash = topic.id().getLeastSignificantBits();
+            for (var partition : leaders.subList(0, added.getPartitionCount())) {
+                added.addLeaderEpochs(partition.leaderEpoch());
+                hash = mix(hash, partition.leaderEpoch());
+            }
+            digest += hash;
         }
         response.setTopicsDigest(digest);
-        return digest;
+        if (digest == request.getTopicsDigest()) {
+            response.clearTopics();
+        }
     }
 
     private long addProducers() {

@@ -16,8 +16,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
@@ -91,8 +93,45 @@ record Snapshot(
             }
         }
         var stableOffsets = source.endOffsets(partitions, IsolationLevel.READ_COMMITTED);
-        var ends = source.endOffsets(partitions, IsolationLevel.READ_UNCOMMITTED);
+        var ends = endsOf(topics, source.listEnds(partitions, IsolationLevel.READ_UNCOMMITTED));
         return new Snapshot(timeMs, linksBefore, response, topics, producers, stableOffsets, ends);
+    }
+
+    /// Fails if a former leader has responded, whose log may end before the snapshot's markers. The
+    /// controller then reconnects, and so looks up the leaders again.
+    static Map<TopicPartition, Long> endsOf(
+            Map<String, CutResponse.Topic> topics,
+            Map<TopicPartition, ListOffsetsResultInfo> listed)
+            throws LinkException {
+        var ends = new HashMap<TopicPartition, Long>();
+        for (var entry : listed.entrySet()) {
+            var name = entry.getKey();
+            var topic = Objects.requireNonNull(topics.get(name.topic()));
+            if (entry.getValue().leaderEpoch().orElse(-1)
+                    < topic.getLeaderEpochs(name.partition())) {
+                throw LinkException.retriable(
+                        "a former leader of %s in the primary still responds".formatted(name));
+            }
+            ends.put(name, entry.getValue().offset());
+        }
+        return ends;
+    }
+
+    /// Returns the topics that have records, and that `earlier` lacks. One that was restored has
+    /// old markers, which only the ends of an earlier snapshot can tell from those after the cut.
+    Set<String> topicsWithRecordsNewSince(Snapshot earlier) {
+        var names = new TreeSet<String>();
+        ends.forEach((name, end) -> {
+            if (end > 0 && !earlier.has(Objects.requireNonNull(topics.get(name.topic())))) {
+                names.add(name.topic());
+            }
+        });
+        return names;
+    }
+
+    boolean has(CutResponse.Topic topic) {
+        var own = topics.get(topic.getName());
+        return own != null && own.getTopicId().equals(topic.getTopicId());
     }
 
     /// Returns the copy of one of the primary's topics, or null.

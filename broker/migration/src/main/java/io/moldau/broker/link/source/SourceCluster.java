@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -176,15 +177,20 @@ public final class SourceCluster implements AutoCloseable {
     /// Returns the high watermarks or the last stable offsets.
     public Map<TopicPartition, Long> endOffsets(
             Collection<TopicPartition> partitions, IsolationLevel level) throws LinkException {
+        var offsets = new HashMap<TopicPartition, Long>();
+        listEnds(partitions, level).forEach((name, info) -> offsets.put(name, info.offset()));
+        return offsets;
+    }
+
+    /// Like [#endOffsets], with the epochs of the leaders that have responded.
+    public Map<TopicPartition, ListOffsetsResultInfo> listEnds(
+            Collection<TopicPartition> partitions, IsolationLevel level) throws LinkException {
         var query =
                 partitions.stream()
                         .collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest()));
-        var offsets = new HashMap<TopicPartition, Long>();
-        get(
-                        admin.listOffsets(query, new ListOffsetsOptions(level)).all(),
-                        "read the source's end offsets")
-                .forEach((partition, info) -> offsets.put(partition, info.offset()));
-        return offsets;
+        return get(
+                admin.listOffsets(query, new ListOffsetsOptions(level)).all(),
+                "read the source's end offsets");
     }
 
     /// Makes the requests in flight fail. Thread-safe.
