@@ -81,6 +81,11 @@ public final class LinkedLog {
                 : -1;
     }
 
+    /// See [Replica#haveSuccessorsTruncated].
+    public boolean haveSuccessorsTruncated() {
+        return isLeader() && replica.haveSuccessorsTruncated();
+    }
+
     /// Returns where the largest epoch up to `epoch` ends, or null like [#position()]. May be
     /// called from any thread.
     public CompletableFuture<@Nullable EpochEnd> endOfEpoch(int epoch) {

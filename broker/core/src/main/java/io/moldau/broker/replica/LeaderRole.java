@@ -228,6 +228,10 @@ final class LeaderRole implements ReplicaRole {
         return stateMachine.followersEndOffset();
     }
 
+    boolean haveSuccessorsTruncated() {
+        return stateMachine.haveSuccessorsTruncated();
+    }
+
     /// See [Replica#lowWatermark].
     long lowWatermark() {
         return Math.min(logHandle.durableStartOffset(), followersLowWatermark());

@@ -315,6 +315,15 @@ public final class Replica {
                 : Long.MAX_VALUE;
     }
 
+    /// Returns true if this node leads, and no replica that may be elected has records that it
+    /// lacks.
+    public boolean haveSuccessorsTruncated() {
+        var role = roleManager.currentRole();
+        return role instanceof LeaderRole leader
+                ? leader.haveSuccessorsTruncated()
+                : role.isLeader();
+    }
+
     /// Returns true if the next metadata update may make this node the leader, or if the latest one
     /// did and the shard has not applied it yet.
     public boolean mayBecomeLeader() {

@@ -457,6 +457,18 @@ public class LeaderReplica {
         return minimum;
     }
 
+    /// Returns true if every follower that may be elected has acknowledged in this leader epoch.
+    /// Until then, one may have uncommitted records of an earlier leader that this log lacks.
+    public boolean haveSuccessorsTruncated() {
+        for (var follower : followers) {
+            if (mayBeElected(follower.node)
+                    && follower.logEndOffset() == FollowerProgress.UNKNOWN) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Returns true while an ISR change that this leader has proposed may still be committed.
     public boolean hasOpenProposal() {
         return isrTracker.hasOpenProposal();

@@ -31,6 +31,26 @@ class LeaderReplicaTest {
     }
 
     @Test
+    void anElectableFollowerMayDifferUntilItHasAcknowledgedInThisEpoch() {
+        LeaderTranscript.with(ListLog.of(""), 1, 2)
+                .check(
+                        """
+                        > successors
+                          may differ
+                        > open 2
+                          accept 2 from 0
+                        > successors
+                          may differ
+                        > ack 2 0
+                        > successors
+                          truncated
+                        > elr 3
+                        > successors
+                          may differ
+                        """);
+    }
+
+    @Test
     void theTimeWithoutTicksIsNotLag() {
         LeaderTranscript.with(ListLog.of(""), 1, 2)
                 .check(

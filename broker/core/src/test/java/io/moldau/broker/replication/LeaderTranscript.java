@@ -69,6 +69,8 @@ final class LeaderTranscript extends Transcript {
             }
             case "delete" -> log.logStart(arguments.nextLong());
             case "electable" -> output.add("electable " + electable());
+            case "successors" ->
+                    output.add(leader.haveSuccessorsTruncated() ? "truncated" : "may differ");
             case "lost" -> step(new LeaderEvent.FollowerDisconnected(arguments.nextInt(), session));
             case "isr" -> metadata(image.replicas(), nodes(arguments.next()));
             case "elr" -> elr(nodes(arguments.next()));

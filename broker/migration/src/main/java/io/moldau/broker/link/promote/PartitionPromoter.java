@@ -121,6 +121,11 @@ public final class PartitionPromoter {
         if (plan == null) {
             var scan = new MarkerScan(isInCut, position.endOffset());
             if (!keepsRecords && Cuts.isComplete(current) && !Cuts.isAtLogEnd(topic, index)) {
+                // The plan is final, so no later leader may have a marker that this log lacks.
+                if (!CompletableFuture.supplyAsync(log::haveSuccessorsTruncated, partition::execute)
+                        .join()) {
+                    return null;
+                }
                 scan.read(log, Cuts.of(topic, index).getOffset());
             }
             plan = scan.plan();
