@@ -25,9 +25,12 @@ public final class Pairs {
     }
 
     /// Returns the wall-clock time at which the primary cancels its handover, unless the standby
-    /// responds again before.
+    /// responds again before. A standby that has given up may be unable to send its cancellation.
     public static long handoverEndMs(Pair pair) {
         var handover = pair.getHandover();
+        if (pair.getContact().getReport().getEndedCutoverId() >= handover.getId()) {
+            return handover.getSinceMs();
+        }
         long respondedMs = Math.max(handover.getSinceMs(), pair.getContact().getTimeMs());
         return Math.min(handover.getDeadlineMs(), respondedMs + HANDOVER_SILENCE_MS_MAX);
     }

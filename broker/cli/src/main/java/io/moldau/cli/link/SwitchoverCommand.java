@@ -66,7 +66,7 @@ final class SwitchoverCommand extends CutoverCommand {
             return "The switchover was rolled back: %s. The roles are unchanged, and the primary accepts writes."
                     .formatted(result.getError());
         }
-        return "The outcome of the switchover is unknown: %s. %s Unless it has handed over, it accepts writes again after 10 s without contact, or after the timeout. Restore the connection and repeat this command, or run 'moldau link promote %s --force' if the primary is lost."
+        return "The outcome of the switchover is unknown: %s. %s Unless it has handed over, it accepts writes again at its next contact with this cluster, or after 10 s without one. Restore the connection and repeat this command, or run 'moldau link promote %s --force' if the primary is lost."
                 .formatted(result.getError(), String.join(" ", result.getNoticesList()), name());
     }
 

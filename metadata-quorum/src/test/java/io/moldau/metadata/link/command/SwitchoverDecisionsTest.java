@@ -205,8 +205,24 @@ class SwitchoverDecisionsTest {
         assertThat(handoverEndMsAfterContactAt(55_000)).isEqualTo(61_000);
     }
 
+    @Test
+    void handoverEndsAtOnceWhenTheStandbyRespondsThatItHasGivenUp() {
+        create(PairRole.PRIMARY);
+        var handover = Handover.newBuilder().setId(3).setDeadlineMs(61_000);
+        apply(pair(PairChange.newBuilder().setTimeMs(1_000).setBeginHandover(handover)));
+        var contact = Contact.newBuilder().setTimeMs(15_000);
+
+        contact.getReportBuilder().setEndedCutoverId(2);
+        assertThat(handoverEndMsAfter(contact)).isEqualTo(25_000);
+        contact.getReportBuilder().setEndedCutoverId(3);
+        assertThat(handoverEndMsAfter(contact)).isEqualTo(1_000);
+    }
+
     private long handoverEndMsAfterContactAt(long timeMs) {
-        var contact = Contact.newBuilder().setTimeMs(timeMs);
+        return handoverEndMsAfter(Contact.newBuilder().setTimeMs(timeMs));
+    }
+
+    private long handoverEndMsAfter(Contact.Builder contact) {
         apply(pair(PairChange.newBuilder().setRecordContact(contact)));
         return Pairs.handoverEndMs(image.links().pairLink().getPair());
     }

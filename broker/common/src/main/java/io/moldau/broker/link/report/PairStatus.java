@@ -190,6 +190,7 @@ public record PairStatus(LinkProgress progress) {
                         .setEpoch(epoch());
         if (is(PairRole.STANDBY)) {
             report.putAllAgeMs(agesMs())
+                    .setEndedCutoverId(link().getCutoverId() - (link().hasCutover() ? 1 : 0))
                     .setNeedsOperator(link().getPaused() || progress.failedTopics() > 0);
             if (link().getPaused()) {
                 report.setProblem("Its link is paused.");

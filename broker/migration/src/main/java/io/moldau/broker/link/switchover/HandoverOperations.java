@@ -49,12 +49,7 @@ public record HandoverOperations(LinkContext link) {
                         .forEach(each ->
                                 response.addTransactionalIds(TransactionalIds.encode(each)));
             }
-            case HAND_OVER -> {
-                link.apply(current, PairChange.newBuilder().setHandOver(id));
-                LOGGER.atInfo()
-                        .addKeyValue("link", link.name())
-                        .log("handed the primary's role over to the standby");
-            }
+            case HAND_OVER -> link.apply(current, PairChange.newBuilder().setHandOver(id));
             case CANCEL -> link.apply(current, PairChange.newBuilder().setCancelHandover(id));
             case KIND_NOT_SET ->
                     throw new LinkException("This node does not support the request; upgrade it.");
@@ -101,8 +96,8 @@ public record HandoverOperations(LinkContext link) {
         return handover;
     }
 
-    /// Lets the primary accept writes again if its standby has not ended the switchover in time, or
-    /// no longer responds. The controller calls this regularly.
+    /// Lets the primary accept writes again if its standby has not ended the switchover in time,
+    /// has given it up, or no longer responds. The controller calls this regularly.
     public void cancelIfExpired(Link current) {
         var handover = current.getPair().getHandover();
         if (!Pairs.is(current, PairRole.PRIMARY)
@@ -113,7 +108,7 @@ public record HandoverOperations(LinkContext link) {
         try {
             link.apply(current, PairChange.newBuilder().setCancelHandover(handover.getId()));
             event.log(
-                    "the standby is unreachable or did not complete the switchover in time; accepting writes");
+                    "the standby is unreachable or did not complete the switchover; accepting writes");
         } catch (LinkException e) {
             event.addKeyValue("reason", e.getMessage()).log("cannot cancel the switchover");
         }
