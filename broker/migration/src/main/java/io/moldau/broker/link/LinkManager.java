@@ -5,6 +5,7 @@ import io.moldau.broker.link.copy.LinkWorker;
 import io.moldau.broker.link.copy.LinkedTopicStats;
 import io.moldau.broker.link.failback.LogProbes;
 import io.moldau.broker.link.peer.PeerMonitor;
+import io.moldau.broker.link.peer.RoleLog;
 import io.moldau.broker.link.peer.WriteGateRenewer;
 import io.moldau.broker.link.promote.PartitionPromoter;
 import io.moldau.broker.link.rewind.RewindWorker;
@@ -85,6 +86,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
     public void onImageChanged(ClusterImage before, ClusterImage after) {
         if (before.links().links() != after.links().links()) {
+            RoleLog.onChanged(before.links(), after.links());
             update(after.links().links());
         }
         if (before.links().rewinds() != after.links().rewinds()) {
