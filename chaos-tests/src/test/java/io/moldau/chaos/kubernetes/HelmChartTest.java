@@ -261,7 +261,8 @@ class HelmChartTest {
                 .hasSizeGreaterThan(20)
                 .allSatisfy(expression -> {
                     assertThat(expression).contains("{job=\"prod/moldau\"").doesNotContain("}{");
-                    assertThat(expression.replaceAll("\\w+\\{job=\"prod/moldau\"[^}]*}", ""))
+                    var withoutLabels = expression.replaceAll("\\bby \\([\\w, ]+\\)", "");
+                    assertThat(withoutLabels.replaceAll("\\w+\\{job=\"prod/moldau\"[^}]*}", ""))
                             .doesNotContain("_", "job=");
                 });
     }

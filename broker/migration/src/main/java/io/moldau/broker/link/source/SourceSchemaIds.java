@@ -28,7 +28,7 @@ public final class SourceSchemaIds {
     public static List<Integer> rangesOf(SourceConfig config) throws LinkException {
         try (var client = config.newClient()) {
             var response =
-                    supports(client, FeatureLevel.SCHEMA_ID_RANGES)
+                    FeatureLevel.SCHEMA_ID_RANGES.isIn(highestLevel(client))
                             ? describe(client, DescribeRequest.newBuilder().setWithoutTopics(true))
                             : null;
             return response == null ? List.of() : response.getSchemaIdRangesList();
@@ -39,10 +39,10 @@ public final class SourceSchemaIds {
         }
     }
 
-    /// Returns false for Kafka.
+    /// Returns false for Kafka, and for the releases that had no registry.
     public static boolean hasRegistry(SourceConfig config) throws LinkException {
         try (var client = config.newClient()) {
-            return supports(client, FeatureLevel.SCHEMA_REGISTRY);
+            return highestLevel(client) >= FeatureLevel.MINIMUM;
         } catch (IOException e) {
             throw unreadable(config.describe(e));
         }
@@ -78,10 +78,10 @@ public final class SourceSchemaIds {
         return new LinkException("cannot list the source's schemas: " + reason);
     }
 
-    private static boolean supports(ClusterClient client, FeatureLevel level) throws IOException {
+    private static int highestLevel(ClusterClient client) throws IOException {
         var features = client.versionsOf(client.anyBroker()).supportedFeatures();
         var levels = features.find(FeatureLevel.FEATURE_NAME);
-        return levels != null && level.isIn(levels.maxVersion());
+        return levels == null ? 0 : levels.maxVersion();
     }
 
     /// Returns null if the request is denied.
