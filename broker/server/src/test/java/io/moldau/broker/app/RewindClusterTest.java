@@ -118,7 +118,8 @@ class RewindClusterTest {
         change(
                 PairChange.newBuilder()
                         .setBeginPromotion(PairChange.Step.getDefaultInstance())
-                        .setKeepsRecords(true));
+                        .setKeepsRecords(true)
+                        .setAcceptsMissingRecords(true));
         until(() -> Pairs.is(link().requireLink(), PairRole.PRIMARY));
     }
 
