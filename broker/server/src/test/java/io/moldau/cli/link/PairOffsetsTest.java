@@ -8,6 +8,7 @@ import io.moldau.metadata.MetadataCommand.CommitOffsets;
 import io.moldau.metadata.PartitionCommit;
 import io.moldau.metadata.TopicCommits;
 import io.moldau.metadata.link.Cuts;
+import io.moldau.proto.link.Pair;
 import io.moldau.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,11 +100,11 @@ class PairOffsetsTest {
         assertThat(counts).containsExactly(before, before + 100_000);
         standby.run("link status dr --wait");
         long cutId = standby.image().links().pairLink().getCut().getId();
-        long primaryIndex = primary.image().appliedIndex();
+        var primaryPair = pairWithoutContact(primary);
         eventually()
                 .during(Duration.ofSeconds(6))
                 .until(() -> standby.image().links().pairLink().getCut().getId() == cutId);
-        assertThat(primary.image().appliedIndex()).isEqualTo(primaryIndex);
+        assertThat(pairWithoutContact(primary)).isEqualTo(primaryPair);
         var groups = IntStream.range(0, 1_000).mapToObj(i -> "wide-" + i).toList();
         primary.admin().deleteConsumerGroups(groups).all().get();
         eventually().until(() -> standby.quorum().offsets().count() == before);
@@ -121,5 +122,10 @@ class PairOffsetsTest {
 
         eventually().until(() -> standby.read("purged").equals(List.of("1=b")));
         assertThat(Cuts.startLimit(standby.image().links(), "purged", 0)).isEqualTo(1);
+    }
+
+    /// Each cluster stores its last contact every few seconds, also while it is idle.
+    private static Pair pairWithoutContact(LinkNode node) {
+        return node.image().links().pairLink().getPair().toBuilder().clearContact().build();
     }
 }
