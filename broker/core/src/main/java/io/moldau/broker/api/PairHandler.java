@@ -60,8 +60,7 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
     @Override
     public CompletableFuture<S> handle(RequestContext context, Q request) {
         var link = image.get().links().pairLink();
-        // A token after SaslHandshake v0 has no client ID, but the handshake has been served.
-        if (link == null || key() == ApiKeys.SASL_AUTHENTICATE) {
+        if (link == null || isLoginWithoutClientId(context)) {
             return handler.handle(context, request);
         }
         if (gate.isPrimary(link)) {
@@ -154,9 +153,22 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
     private static boolean asksForRole(RequestContext context) {
         return context.apiKey() == ApiKeys.API_VERSIONS
                 && context.apiVersion() >= TAGGED_API_VERSIONS
-                && context.connection()
-                        .saslAuthenticator()
-                        .map(login -> login.isAuthenticated())
-                        .orElse(true);
+                && hasLoggedIn(context);
+    }
+
+    /// Java's admin client sends its default ID only after the login, and a token after
+    /// SaslHandshake v0 has no header. The next request decides.
+    private boolean isLoginWithoutClientId(RequestContext context) {
+        return context.clientId().isEmpty()
+                && (key() == ApiKeys.SASL_HANDSHAKE
+                        || key() == ApiKeys.SASL_AUTHENTICATE
+                        || (key() == ApiKeys.API_VERSIONS && !hasLoggedIn(context)));
+    }
+
+    private static boolean hasLoggedIn(RequestContext context) {
+        return context.connection()
+                .saslAuthenticator()
+                .map(login -> login.isAuthenticated())
+                .orElse(true);
     }
 }
