@@ -70,7 +70,10 @@ class LinkReportIT {
                             .formatted(saslPorts.getFirst(), settings));
             moldau.run("link status old --wait");
 
-            awaitFindings("acls:authorizer:source");
+            eventually()
+                    .untilAsserted(() ->
+                            assertThat(moldau.run("link verify old --wait 0"))
+                                    .contains("permits, this cluster does not enforce ACLs"));
             assertSameOrders();
             changeTheSourceOfAPausedLink();
             promoteWithAPendingOffset();
@@ -145,7 +148,6 @@ class LinkReportIT {
                 "transactions:unchecked:remainder",
                 "offsets:behind:billing",
                 "settings:retention.ms:orders",
-                "acls:authorizer:source",
                 "acls:only-source:ann");
         moldau.run("link resume old");
     }
