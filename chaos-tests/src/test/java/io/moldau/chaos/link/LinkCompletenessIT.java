@@ -371,7 +371,10 @@ class LinkCompletenessIT {
             local.deleteTopics(List.of(topic)).all().get();
         }
         kafka.setAcl(acl, false);
-        link();
+        var create = "link create old --topics %s.* --from %s".formatted(topic, kafka.bootstrap());
+        assertThat(moldau.run(1, create)).contains("User:ann could read");
+        moldau.run(create + " --allow-weaker-protection");
+        moldau.run("link status old --wait");
 
         var output = moldau.run(1, PROMOTE);
 
