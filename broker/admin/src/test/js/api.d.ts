@@ -17,6 +17,10 @@ declare namespace Api {
       request: {  };
       response: Empty;
     };
+    "GET /permissions": {
+      request: { topic?: string | null; group?: string | null; transactionalId?: string | null; };
+      response: PermittedRoutes;
+    };
     "GET /cluster": {
       request: {  };
       response: Overview;
@@ -722,6 +726,9 @@ declare namespace Api {
     startOffset: string;
     newStartOffset: string;
     endOffset: string;
+  }
+  interface PermittedRoutes {
+    routes: Array<string>;
   }
   interface Problem {
     severity: "critical" | "warning";

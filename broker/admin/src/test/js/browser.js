@@ -1,15 +1,19 @@
 // Drives the console in headless Chromium. ConsoleIT sets the environment variables.
 import assert from "node:assert/strict";
+import { test } from "node:test";
 import axe from "axe-core";
 import { chromium } from "playwright-core";
 
 const TIMEOUT_MS = 60_000;
 
+/** From this width, no table may scroll sideways. */
+const LAPTOP_WIDTH = 1280;
+
 /** The accessibility checker runs on the first and the last, which covers both sizes and themes. */
 const VARIANTS = /** @type {const} */ ([
   [390, 844, "dark"],
   [390, 844, "light"],
-  [1440, 900, "dark"],
+  [1280, 800, "dark"],
   [1440, 900, "light"],
 ]);
 
@@ -51,6 +55,24 @@ page.on("console", (message) => {
 
 export const dialog = page.getByRole("dialog");
 
+/**
+ * A test that also fails on `incidents`, and leaves a screenshot if it fails.
+ * @param {string} name
+ * @param {() => Promise<void>} body
+ */
+export function step(name, body) {
+  test(name, async () => {
+    try {
+      await body();
+    } catch (failure) {
+      await page.screenshot({ path: `${setting("CONSOLE_OUTPUT")}/failed-${name.replaceAll(/\W+/g, "-")}.png` });
+      await page.keyboard.press("Escape");
+      throw new Error([failure instanceof Error ? failure.stack : failure, ...incidents.splice(0)].join("\n"));
+    }
+    assert.deepEqual(incidents.splice(0), []);
+  });
+}
+
 /** @param {string} fragment */
 export async function open(fragment) {
   await page.goto(`${origin}/#/${fragment}`);
@@ -61,8 +83,9 @@ export async function open(fragment) {
  * @param {string} password
  */
 export async function logIn(user, password) {
-  await page.getByLabel("User", { exact: true }).fill(user);
-  await page.getByLabel("Password", { exact: true }).fill(password);
+  const form = page.locator(".login");
+  await form.getByLabel("User", { exact: true }).fill(user);
+  await form.getByLabel("Password", { exact: true }).fill(password);
   await page.keyboard.press("Enter");
 }
 
@@ -121,6 +144,12 @@ async function seriousViolations() {
     .map(({ id, nodes }) => `${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`);
 }
 
+function cutOffTables() {
+  return page
+    .locator(".table-scroll")
+    .evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.ariaLabel));
+}
+
 /**
  * Saves screenshots of the current state, and checks its layout, text and accessibility.
  * @param {string} name
@@ -133,6 +162,11 @@ export async function inspect(name) {
     await page.screenshot({ path: `${setting("CONSOLE_OUTPUT")}/${name}-${width}-${colorScheme}.png` });
     if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) {
       incidents.push(`${name} is wider than ${width} pixels`);
+    }
+    if (width >= LAPTOP_WIDTH) {
+      incidents.push(
+        ...(await cutOffTables()).map((table) => `${name} at ${width} pixels cuts off the table ${table}`),
+      );
     }
     if (index === 0 || index === VARIANTS.length - 1) {
       incidents.push(...(await seriousViolations()).map((violation) => `${name} at ${width} pixels: ${violation}`));

@@ -1,13 +1,12 @@
 // Uses every screen and action of the console on the cluster that ConsoleWorkload has prepared.
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import {
   browser,
   dialog,
   fill,
   follow,
-  incidents,
   inspect,
   logIn,
   open,
@@ -16,28 +15,12 @@ import {
   row,
   setting,
   shows,
+  step,
   submit,
 } from "./browser.js";
 
 const MARKUP = "<img src=x onerror=alert(1)><b>bold</b>";
 const records = page.getByRole("list", { name: "Records" }).getByRole("listitem");
-
-/**
- * @param {string} name
- * @param {() => Promise<void>} body
- */
-function step(name, body) {
-  test(name, async () => {
-    try {
-      await body();
-    } catch (failure) {
-      await page.screenshot({ path: `${setting("CONSOLE_OUTPUT")}/failed-${name.replaceAll(/\W+/g, "-")}.png` });
-      await page.keyboard.press("Escape");
-      throw new Error([failure instanceof Error ? failure.stack : failure, ...incidents.splice(0)].join("\n"));
-    }
-    assert.deepEqual(incidents.splice(0), []);
-  });
-}
 
 after(() => browser.close());
 
@@ -584,12 +567,12 @@ step("the theme is switched, and another user sees only what ACLs allow", async 
   await press("Switch between light and dark");
   await press("Log out");
   await logIn("guest", setting("CONSOLE_PASSWORD"));
-  await follow("Overview");
+  await row("orders").waitFor();
+  await shows("1 total");
+  await open("settings");
   await shows("is not authorized");
   await inspect("denied");
   await follow("Topics");
-  await row("orders").waitFor();
-  await shows("1 total");
   await page.context().clearCookies();
   await shows("Log in to Moldau");
 });

@@ -35,6 +35,9 @@ public record ApiError(String code, String message) {
     /// Status 429: the response has a `Retry-After` header.
     public static final String TOO_MANY_REQUESTS = "TOO_MANY_REQUESTS";
 
+    /// Status 409: the node has already received a change with this request id.
+    public static final String REPEATED_REQUEST = "REPEATED_REQUEST";
+
     /// Status 409: a later redrive of the group has replaced this one.
     public static final String REDRIVE_CONFLICT = "REDRIVE_CONFLICT";
 

@@ -42,4 +42,11 @@ public final class SessionModel {
             @Nullable String principal,
             @Nullable String csrfToken,
             @Nullable Long expiresAtMs) {}
+
+    /// The resources to decide for. One that is null stands for any resource of its type.
+    public record PermissionsRequest(
+            @Nullable String topic, @Nullable String group, @Nullable String transactionalId) {}
+
+    /// @param routes such as `DELETE /topics/{topic}`
+    public record PermittedRoutes(List<String> routes) {}
 }

@@ -73,6 +73,8 @@ import io.moldau.broker.admin.model.SchemaModel.SubjectRequest;
 import io.moldau.broker.admin.model.SchemaModel.SubjectSummary;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
+import io.moldau.broker.admin.model.SessionModel.PermissionsRequest;
+import io.moldau.broker.admin.model.SessionModel.PermittedRoutes;
 import io.moldau.broker.admin.model.SessionModel.Session;
 import io.moldau.broker.admin.model.StrayModel.DiscardedRecords;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
@@ -112,6 +114,12 @@ public final class ApiRoutes {
     /// The response header with the URL-encoded id of the cluster that handled a request.
     public static final String CLUSTER_ID_HEADER = "X-Moldau-Cluster-Id";
 
+    /// The response header that says why the data of a read may be out of date.
+    public static final String STALE_HEADER = "X-Moldau-Stale";
+
+    /// The optional request header with which a node recognizes a change that was sent twice.
+    public static final String REQUEST_ID_HEADER = "X-Moldau-Request-Id";
+
     private static final List<ApiRoute<?, ?>> ALL = new ArrayList<>();
     private static final Permission DESCRIBE_CLUSTER =
             onCluster(DESCRIBE, ApiKeys.DESCRIBE_CLUSTER);
@@ -131,6 +139,10 @@ public final class ApiRoutes {
     public static final ApiRoute<Empty, Empty> LOGOUT =
             route("DELETE /session", Empty.class, Empty.class)
                     .summary("Ends the session")
+                    .requires(new Permission.ByHandler("Any user"));
+    public static final ApiRoute<PermissionsRequest, PermittedRoutes> PERMISSIONS =
+            route("GET /permissions", PermissionsRequest.class, PermittedRoutes.class)
+                    .summary("Lists the routes that the user may call")
                     .requires(new Permission.ByHandler("Any user"));
     public static final ApiRoute<Empty, Overview> OVERVIEW =
             route("GET /cluster", Empty.class, Overview.class)

@@ -100,7 +100,7 @@ public record HttpPeer(
     }
 
     /// Returns an empty string if the header is absent.
-    String header(String name) {
+    public String header(String name) {
         return Objects.requireNonNullElse(headers.get(name), "");
     }
 

@@ -122,10 +122,19 @@ public final class ApiCall implements NameFilter {
     @Override
     public synchronized Set<String> permitted(
             AclOperation operation, ResourceType type, Collection<String> names) {
+        return listPermissions().filter(operation, type, names);
+    }
+
+    /// Whether the user may perform the operation on any resource of the type.
+    public synchronized boolean permitsAny(AclOperation operation, ResourceType type) {
+        return listPermissions().allowsAny(operation, type);
+    }
+
+    private ClientPermissions listPermissions() {
         if (listPermissions == null) {
             listPermissions = cluster.permissions(caller, ApiKeys.METADATA, ApiKeys.METADATA.name);
         }
-        return listPermissions.filter(operation, type, names);
+        return listPermissions;
     }
 
     public TopicImage topic(String name) {

@@ -98,6 +98,11 @@ public final class NodeClient {
                 .join();
     }
 
+    /// Completes once this node's metadata includes every acknowledged change.
+    public CompletableFuture<?> barrier() {
+        return store.barrier();
+    }
+
     CompletableFuture<Outcome> submit(MetadataCommand command) {
         return store.submit(command).orTimeout(WRITE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     }

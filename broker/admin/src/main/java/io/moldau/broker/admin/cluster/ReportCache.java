@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// is queried in the background. Thread-safe.
 public final class ReportCache<R> {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long USABLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long USABLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /// How long a request waits for a new result if it has a usable one.
     private static final long REFRESH_WAIT_MS = 50;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// How far the dead letters of a share group were sent back, according to this node's metadata.
 @NullMarked
-final class StoredProgress {
+public final class StoredProgress {
 
     private final ApiCall call;
     private final String progressGroup;
@@ -28,7 +28,7 @@ final class StoredProgress {
     }
 
     /// Returns null if the group has none.
-    static @Nullable String deadLetterTopic(ApiCall call, String group) {
+    public static @Nullable String deadLetterTopic(ApiCall call, String group) {
         var name =
                 call.image()
                         .configs(new ConfigResource(ConfigResource.Type.GROUP, group))

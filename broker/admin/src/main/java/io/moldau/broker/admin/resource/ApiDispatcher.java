@@ -13,6 +13,7 @@ import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.cluster.LocalRegistry;
 import io.moldau.broker.admin.cluster.NodeClient;
 import io.moldau.broker.admin.cluster.NodeQueries;
+import io.moldau.broker.admin.cluster.QuorumContact;
 import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.json.InvalidJsonException;
 import io.moldau.broker.admin.json.JsonType;
@@ -69,6 +70,8 @@ public final class ApiDispatcher implements HttpApi {
     private final NodeClient cluster;
     private final BooleanSupplier isRestoring;
     private final ApiHandlers handlers = new ApiHandlers();
+    private final RecentChanges recentChanges = new RecentChanges();
+    private final QuorumContact quorumContact;
 
     record Match(ApiRoute<?, ?> route, Map<String, String> parameters) {}
 
@@ -86,6 +89,8 @@ public final class ApiDispatcher implements HttpApi {
         this.isRestoring = isRestoring;
         this.authenticator = authenticator;
         this.cluster = cluster;
+        this.quorumContact = new QuorumContact(cluster::barrier, clock);
+        handlers.on(ApiRoutes.PERMISSIONS, PermissionResource::list);
         var groups = new GroupSummaries(new ReportCache<>(cluster, NodeQueries.GROUPS, clock));
         new ClusterResource(quorum, groups, problems, clock).register(handlers);
         new TopicResource(new ReportCache<>(cluster, NodeQueries.TOPICS, clock), settings)
@@ -202,13 +207,18 @@ public final class ApiDispatcher implements HttpApi {
             return openApi();
         }
         if (route.equals(ApiRoutes.SESSION)) {
-            return json(route.response(), authenticator.session(peer));
+            var session = authenticator.session(peer);
+            if (session.principal() != null) {
+                addClusterId(exchange);
+            }
+            return json(route.response(), session);
         }
         if (route.equals(ApiRoutes.LOGIN)) {
             var login =
                     authenticator.login(
                             peer, (LoginRequest) bind(match, exchange, LOGIN_BYTES_MAX));
             exchange.responseHeaders().set("Set-Cookie", login.cookie());
+            addClusterId(exchange);
             return json(route.response(), login.session());
         }
         var users = cluster.image().users();
@@ -223,17 +233,30 @@ public final class ApiDispatcher implements HttpApi {
         if (isStoredUser) {
             rejectIfRemoved(caller);
         }
+        if (isChange(route)) {
+            recentChanges.add(caller, peer.header(ApiRoutes.REQUEST_ID_HEADER));
+        } else if (!quorumContact.confirm()) {
+            exchange.responseHeaders()
+                    .set(
+                            ApiRoutes.STALE_HEADER,
+                            "Node %s has no contact with the metadata quorum, so it may not know of recent changes."
+                                    .formatted(cluster.localNodeId()));
+        }
         // The body may have taken long, so the image is read now.
         var call = new ApiCall(caller, cluster, cluster.image(), exchange.memory());
         var response = handleAs(call, route, exchange.target(), request);
         if (isStoredUser && !isChange(route)) {
             rejectIfRemoved(caller);
         }
+        addClusterId(exchange);
+        return response;
+    }
+
+    private void addClusterId(HttpExchange exchange) {
         exchange.responseHeaders()
                 .set(
                         ApiRoutes.CLUSTER_ID_HEADER,
                         URLEncoder.encode(cluster.image().clusterId(), UTF_8));
-        return response;
     }
 
     /// The client decides how long its body takes, and a read can wait for a permit or a quota.

@@ -123,7 +123,9 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
             offline += partition.leader() == PartitionImage.NO_LEADER ? 1 : 0;
             underReplicated += partition.isUnderReplicated() ? 1 : 0;
         }
-        var rates = hasRates ? usage : null;
+        // Without the report of a leader, the sum would be only a part of the traffic.
+        boolean isComplete = usage != null && usage.led() >= topic.partitions().size() - offline;
+        var rates = hasRates && isComplete ? usage : null;
         var linked = image.links().topic(topic.name());
         return new TopicSummary(
                 topic.name(),

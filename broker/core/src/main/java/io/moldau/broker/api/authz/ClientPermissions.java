@@ -30,6 +30,11 @@ public final class ClientPermissions {
         return permissions == null || permissions.authorize(client, operation, resource);
     }
 
+    /// Returns true if the operation is allowed on any resource of the type.
+    public boolean allowsAny(AclOperation operation, ResourceType type) {
+        return permissions == null || permissions.authorizeByResourceType(client, operation, type);
+    }
+
     /// Returns the names of the resources on which the operation is allowed.
     public Set<String> filter(AclOperation operation, ResourceType type, Collection<String> names) {
         var allowed = new HashSet<>(names);

@@ -37,6 +37,7 @@ import io.moldau.broker.admin.model.SchemaModel.RegistryRequest;
 import io.moldau.broker.admin.model.SchemaModel.SubjectRequest;
 import io.moldau.broker.admin.model.SessionModel;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
+import io.moldau.broker.admin.model.SessionModel.PermissionsRequest;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
 import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
@@ -89,9 +90,13 @@ class ApiAccessTest {
     private static final AclEntry ACL =
             acl("secret-user", AclOperation.READ, ResourceType.TOPIC, TOPIC);
 
+    private static final PermissionsRequest RESOURCES =
+            new PermissionsRequest(TOPIC, GROUP, "secret-transaction");
+
     /// In an order in which all of them succeed.
     private static final List<Sample<?>> SAMPLES =
             List.of(
+                    new Sample<>(ApiRoutes.PERMISSIONS, RESOURCES),
                     new Sample<>(ApiRoutes.OVERVIEW, new Empty()),
                     new Sample<>(ApiRoutes.NODE_METRICS, new NodeRequest(1)),
                     new Sample<>(ApiRoutes.TRAFFIC, new Empty()),
@@ -361,7 +366,9 @@ class ApiAccessTest {
 
         for (var sample : SAMPLES) {
             var response = sample.send(guest);
-            if (sample.route().permission() instanceof Permission.ByHandler
+            if (sample.route().equals(ApiRoutes.PERMISSIONS)) {
+                assertThat(response.body()).doesNotContain("secret", "PUT", "PATCH");
+            } else if (sample.route().permission() instanceof Permission.ByHandler
                     && sample.route().method().equals("GET")
                     && !List.of(ApiRoutes.SUBJECT, ApiRoutes.REGISTRY_READ)
                             .contains(sample.route())) {
@@ -558,7 +565,7 @@ class ApiAccessTest {
 
     /// Shows that the samples are valid, so that the other tests reject them for the right reason.
     @Test
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     void everySampleSucceedsForAnAdminAndEveryChangeIsAudited() throws Exception {
         var script = nodes.api(1).withPassword("root", PASSWORD);
         var audit = new AuditLogReader(directory.resolve("audit.jsonl"), List.of(root));
@@ -586,5 +593,46 @@ class ApiAccessTest {
                                 .allMatch("User:root HTTP SUCCESS"::equals);
                     }
                 });
+    }
+
+    /// Runs last, because the permitted changes are made.
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void listsAsPermittedExactlyTheRoutesThatTheUserIsNotDenied() {
+        root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("limited", PASSWORD));
+        var user = nodes.api(1).login("limited", PASSWORD);
+        var grants =
+                List.of(
+                        acl("limited", AclOperation.DESCRIBE, ResourceType.TOPIC, "*"),
+                        acl("limited", AclOperation.READ, ResourceType.GROUP, "*"),
+                        acl("limited", AclOperation.READ, ResourceType.TOPIC, "*"),
+                        acl("limited", AclOperation.WRITE, ResourceType.TOPIC, "*"),
+                        acl("limited", AclOperation.DESCRIBE_CONFIGS, ResourceType.GROUP, "*"),
+                        acl(
+                                "limited",
+                                AclOperation.DESCRIBE,
+                                ResourceType.CLUSTER,
+                                "kafka-cluster"),
+                        acl("limited", AclOperation.CREATE, ResourceType.TOPIC, "*"),
+                        acl("limited", AclOperation.DELETE, ResourceType.TOPIC, "*"));
+        // To register a schema that the subject already has needs only DESCRIBE.
+        root.call(
+                ApiRoutes.REGISTRY_REQUEST,
+                new RegistryRequest("DELETE", "/subjects/secret-topic-value", null));
+        root.createTopic(TOPIC, 1, 1, Map.of());
+        root.call(ApiRoutes.PRODUCE, new ProduceRecordRequest(TOPIC, 0, null, null, List.of()));
+        nodes.clients().commit(GROUP, new TopicPartition(TOPIC, 0), 0);
+
+        for (var grant : grants) {
+            root.call(ApiRoutes.CREATE_ACL, grant);
+            var permitted = user.call(ApiRoutes.PERMISSIONS, RESOURCES).routes();
+
+            for (var sample : SAMPLES) {
+                var response = sample.send(user);
+                assertThat(permitted.contains(sample.route().toString()))
+                        .as("%s after %s: %s", sample.route(), grant, response.body())
+                        .isEqualTo(response.status() != 403);
+            }
+        }
     }
 }

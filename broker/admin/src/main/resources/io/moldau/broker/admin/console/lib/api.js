@@ -2,26 +2,97 @@
 
 /** @typedef {keyof Api.Routes} Route */
 
+export const NOT_RESPONDING = "This node is not responding. If it has stopped, open the console of another node.";
+
+const OUTCOME_UNKNOWN = "The change may or may not have been made. Check that before you repeat it.";
+
+/** Longer than the time within which a node responds to a change. */
+const CHANGE_TIMEOUT_MS = 40_000;
+
 /** A response whose status is not 200, or status 0 if there was no response. */
 export class ApiError extends Error {
   /**
    * @param {number} status
    * @param {string} message
+   * @param {string} code
+   * @param {string | null} staleReason why the node's knowledge may be out of date
    */
-  constructor(status, message) {
+  constructor(status, message, code = "", staleReason = null) {
     super(message);
     this.status = status;
+    this.code = code;
+    this.staleReason = staleReason;
   }
 }
 
-/** Dispatches "changed" after each successful change, and "unauthenticated" if the session has ended. */
+/**
+ * Whether a read can succeed later without a change, such as after a restart or a login.
+ * @param {ApiError} error
+ */
+export function isTransient({ status }) {
+  return status === 0 || status === 401 || status >= 429;
+}
+
+/**
+ * Dispatches "changed" after each successful change and each new login, "session" after a response about the
+ * session, and "replaced" if the page's state belongs to another user or cluster than the responses.
+ */
 export const apiEvents = new EventTarget();
 
-let csrfToken = "";
+/** @type {Api.Session | null} */
+let session = null;
+/** @type {Promise<void> | null} */
+let sessionRequest = null;
 
-/** @param {Api.Session} session */
-export function setSessionToken(session) {
-  csrfToken = session.csrfToken ?? "";
+/** The user and the cluster that the page was loaded for. @type {Map<string, string>} */
+const origin = new Map();
+let isReplaced = false;
+
+export function currentSession() {
+  return session;
+}
+
+/**
+ * Throws if the page now has another user or cluster than before.
+ * @param {"user" | "cluster"} kind
+ * @param {string | null} value
+ */
+function requireSame(kind, value) {
+  if (value !== null && !origin.has(kind)) {
+    origin.set(kind, value);
+  } else if (value !== null && value !== origin.get(kind)) {
+    isReplaced = true;
+    apiEvents.dispatchEvent(new Event("replaced"));
+  }
+  if (isReplaced) {
+    throw new ApiError(409, "This page was opened for another user or cluster. Reload it.");
+  }
+}
+
+/** @param {Api.Session} next */
+function setSession(next) {
+  requireSame("user", next.principal);
+  const isNewLogin = session?.principal === null && next.principal !== null;
+  session = next;
+  apiEvents.dispatchEvent(new Event("session"));
+  if (isNewLogin) {
+    refreshAll();
+  }
+}
+
+/** Asks the node for the session and its token. Concurrent callers share one request. */
+export function loadSession() {
+  sessionRequest ??= call("GET /session", {}, AbortSignal.timeout(CHANGE_TIMEOUT_MS))
+    .then(setSession)
+    .finally(() => {
+      sessionRequest = null;
+    });
+  return sessionRequest;
+}
+
+/** @param {Api.Routes["POST /session"]["request"]} credentials */
+export async function logIn(credentials) {
+  setSession((await read("POST /session", credentials, AbortSignal.timeout(CHANGE_TIMEOUT_MS))).data);
 }
 
 /**
@@ -57,7 +128,7 @@ export function encode(route, request) {
 }
 
 /**
- * Sends a request.
+ * Sends a request. Unless its method is GET, it counts as a change.
  * @template {Route} R
  * @param {R} route
  * @param {Api.Routes[R]["request"]} request
@@ -65,36 +136,112 @@ export function encode(route, request) {
  * @returns {Promise<Api.Routes[R]["response"]>}
  */
 export async function call(route, request, signal = null) {
-  return (await send(route, request, signal)).json();
+  if (route.startsWith("GET ")) {
+    return (await read(route, request, signal)).data;
+  }
+  const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
+  const signals = [AbortSignal.timeout(CHANGE_TIMEOUT_MS), ...(signal ? [signal] : [])];
+  try {
+    return await jsonOf(await send(route, request, AbortSignal.any(signals), id));
+  } catch (thrown) {
+    const { status, message, code } = toApiError(thrown);
+    if (code === "AUTHENTICATION_REQUIRED") {
+      throw new ApiError(status, "Your session had ended, so nothing was changed. Submit the change again.", code);
+    }
+    if (code === "REPEATED_REQUEST") {
+      throw new ApiError(0, message, code);
+    }
+    // An error without a code is not the API's, but a proxy's or the HTTP server's.
+    const isUnknown = status === 0 || code === "REQUEST_TIMED_OUT" || (status >= 500 && code === "");
+    throw isUnknown ? new ApiError(status, `${message} ${OUTCOME_UNKNOWN}`, code) : thrown;
+  }
 }
 
 /**
- * Sends a request, and returns the response if it is successful.
+ * Sends a request that changes nothing, such as a preview.
  * @template {Route} R
  * @param {R} route
  * @param {Api.Routes[R]["request"]} request
  * @param {AbortSignal | null} signal
+ * @returns {Promise<{data: Api.Routes[R]["response"], staleReason: string | null}>}
  */
-export async function send(route, request, signal) {
+export async function read(route, request, signal) {
+  const response = await send(route, request, signal);
+  return { data: await jsonOf(response), staleReason: response.headers.get("X-Moldau-Stale") };
+}
+
+/**
+ * Sends a request, and returns the response if it is successful. A node has new tokens after each start. It checks
+ * the token before anything else, so only that rejection proves that a change can be sent again.
+ * @template {Route} R
+ * @param {R} route
+ * @param {Api.Routes[R]["request"]} request
+ * @param {AbortSignal | null} signal
+ * @param {string | null} id lets the node reject a change that the browser or a proxy has sent again by itself
+ */
+export async function send(route, request, signal, id = null) {
+  try {
+    return await sendOnce(route, request, signal, id);
+  } catch (thrown) {
+    if (toApiError(thrown).code !== "TOKEN_REQUIRED") {
+      throw thrown;
+    }
+    await loadSession();
+    return sendOnce(route, request, signal, id);
+  }
+}
+
+/**
+ * @param {Route} route
+ * @param {object} request
+ * @param {AbortSignal | null} signal
+ * @param {string | null} id
+ */
+async function sendOnce(route, request, signal, id) {
   const { method, url, body } = encode(route, request);
   const headers = new Headers({ Accept: "application/json", "X-Requested-With": "moldau-console" });
   if (method !== "GET") {
     headers.set("Content-Type", "application/json");
-    headers.set("X-Moldau-Token", csrfToken);
+    headers.set("X-Moldau-Token", session?.csrfToken ?? "");
   }
-  const response = await fetch(url, { method, headers, body, signal }).catch(() => {
-    throw new ApiError(0, "This node is not responding. If it has stopped, open the console of another node.");
-  });
-  if (response.ok) {
-    return response;
+  if (id !== null) {
+    headers.set("X-Moldau-Request-Id", id);
   }
-  const isJson = response.headers.get("Content-Type")?.startsWith("application/json");
-  const error = isJson ? await response.json() : { message: await response.text() };
-  if (error.code === "AUTHENTICATION_REQUIRED" && !route.endsWith("/session")) {
-    apiEvents.dispatchEvent(new Event("unauthenticated"));
+  const response = await fetch(url, { method, headers, body, signal }).catch(throwNoResponse);
+  requireSame("cluster", response.headers.get("X-Moldau-Cluster-Id"));
+  const error = response.ok ? null : await errorOf(response);
+  const hasEnded = error?.code === "AUTHENTICATION_REQUIRED";
+  // A success without a session means that the user has logged in again in another tab.
+  if (!route.endsWith("/session") && (session?.principal === null ? !error : hasEnded)) {
+    loadSession().catch(() => {}); // The next request tries again.
   }
+  if (error) {
+    throw error;
+  }
+  return response;
+}
+
+/** @returns {never} */
+function throwNoResponse() {
+  throw new ApiError(0, NOT_RESPONDING);
+}
+
+/** @param {Response} response */
+function jsonOf(response) {
+  return response.json().catch(throwNoResponse);
+}
+
+/** @param {Response} response */
+async function errorOf(response) {
+  const type = response.headers.get("Content-Type") ?? "";
+  if (!type.startsWith("application/json")) {
+    const text = type.startsWith("text/plain") ? await response.text().catch(throwNoResponse) : "";
+    return new ApiError(response.status, text.trim() || `A proxy has responded with status ${response.status}.`);
+  }
+  const { code = "", message } = await jsonOf(response);
   // The node sends 403 in place of 401, after which the browser would discard the password of a proxy.
-  throw new ApiError(String(error.code).startsWith("AUTHENTICATION_") ? 401 : response.status, error.message);
+  const status = String(code).startsWith("AUTHENTICATION_") ? 401 : response.status;
+  return new ApiError(status, message, String(code), response.headers.get("X-Moldau-Stale"));
 }
 
 /** Makes every view load its data again. */

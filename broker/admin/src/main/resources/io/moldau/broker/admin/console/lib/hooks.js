@@ -1,22 +1,53 @@
 import { useEffect, useState } from "preact/hooks";
-import { apiEvents, call, toApiError } from "./api.js";
+import { poll } from "./polling.js";
 
 /**
  * @template T
  * @typedef {object} Loaded
- * @property {T | null} data the latest response, which is kept when a later request fails
+ * @property {T | null} data the latest response, which is kept during a transient failure
  * @property {import("./api.js").ApiError | null} error
  * @property {boolean} loading whether `data` belongs to an earlier request
+ * @property {boolean} stale whether `data` may be out of date. `StaleNotice` says so; draw no conclusion from it.
  */
 
 const REFRESH_MS = 5000;
 const PREVIEW_REFRESH_MS = 30_000;
 
-/** A node calculates rates between two requests, so the second one follows sooner. */
-const FIRST_REFRESH_MS = 1200;
+/**
+ * @template {import("./api.js").Route} R
+ * @param {R} route
+ * @param {Api.Routes[R]["request"] | null} request null to load nothing
+ * @param {number} everyMs
+ * @returns {Loaded<Api.Routes[R]["response"]>}
+ */
+function usePolled(route, request, everyMs) {
+  const key = route + JSON.stringify(request);
+  const [state, setState] = useState(
+    /** @type {import("./polling.js").Polled<Api.Routes[R]["response"]> & {key: string}} */ ({
+      key: "",
+      data: null,
+      error: null,
+      staleReason: null,
+    }),
+  );
+  useEffect(
+    () =>
+      request === null
+        ? undefined
+        : poll(
+            route,
+            request,
+            everyMs,
+            (result) => setState({ key, ...result }),
+            (staleReason) => setState((old) => ({ ...old, staleReason })),
+          ),
+    [key],
+  );
+  return { data: state.data, error: state.error, loading: state.key !== key, stale: state.staleReason !== null };
+}
 
 /**
- * Loads a route, and again after each change and at an interval while the page is visible.
+ * Loads a route and keeps it current. There is no `error` while `data` is kept, because `StaleNotice` shows it.
  * @template {import("./api.js").Route} R
  * @param {R} route
  * @param {Api.Routes[R]["request"] | null} request null to load nothing
@@ -24,60 +55,8 @@ const FIRST_REFRESH_MS = 1200;
  * @returns {Loaded<Api.Routes[R]["response"]>}
  */
 export function useApi(route, request, everyMs = REFRESH_MS) {
-  const key = route + JSON.stringify(request);
-  const [state, setState] = useState(
-    /** @type {Omit<Loaded<Api.Routes[R]["response"]>, "loading"> & {key: string}} */ ({
-      key: "",
-      data: null,
-      error: null,
-    }),
-  );
-  useEffect(() => {
-    if (request === null) {
-      return undefined;
-    }
-    let controller = new AbortController();
-    let timer = 0;
-    let delayMs = FIRST_REFRESH_MS;
-    const load = async () => {
-      controller.abort();
-      clearTimeout(timer);
-      if (document.hidden) {
-        return;
-      }
-      controller = new AbortController();
-      const { signal } = controller;
-      let isDenied = false;
-      try {
-        const data = await call(route, request, signal);
-        if (!signal.aborted) {
-          setState({ key, data, error: null });
-        }
-      } catch (thrown) {
-        const error = toApiError(thrown);
-        // Repeating a denied request would fill the list of recent denials.
-        isDenied = error.status === 403;
-        if (!signal.aborted) {
-          const isTransient = error.status === 0 || error.status >= 429;
-          setState((old) => ({ key, data: isTransient && old.key === key ? old.data : null, error }));
-        }
-      }
-      if (!signal.aborted && !isDenied) {
-        timer = window.setTimeout(load, delayMs);
-        delayMs = everyMs;
-      }
-    };
-    load();
-    apiEvents.addEventListener("changed", load);
-    document.addEventListener("visibilitychange", load);
-    return () => {
-      controller.abort();
-      clearTimeout(timer);
-      apiEvents.removeEventListener("changed", load);
-      document.removeEventListener("visibilitychange", load);
-    };
-  }, [key]);
-  return { data: state.data, error: state.error, loading: state.key !== key };
+  const loaded = usePolled(route, request, everyMs);
+  return loaded.data === null ? loaded : { ...loaded, error: null };
 }
 
 /**
@@ -99,15 +78,15 @@ export function useDebounced(value, delayMs = 180) {
  * @template {import("./api.js").Route} R
  * @param {R} route a route that changes nothing unless its request has `execute`
  * @param {Api.Routes[R]["request"] | null} request null while the input is invalid
- * @returns {Loaded<Api.Routes[R]["response"]>} `loading` is true until `data` belongs to `request`
+ * @returns {Loaded<Api.Routes[R]["response"]>} `loading` is true until `data` belongs to `request` and is current
  */
 export function usePreview(route, request) {
   const key = JSON.stringify(request);
   const settled = useDebounced(key, 250);
-  const { data, error, loading } = useApi(route, JSON.parse(settled), PREVIEW_REFRESH_MS);
+  const { data, error, loading, stale } = usePolled(route, JSON.parse(settled), PREVIEW_REFRESH_MS);
   return request === null
-    ? { data: null, error: null, loading: true }
-    : { data, error, loading: loading || settled !== key };
+    ? { data: null, error: null, loading: true, stale: false }
+    : { data, error, loading: loading || stale || settled !== key, stale };
 }
 
 /**

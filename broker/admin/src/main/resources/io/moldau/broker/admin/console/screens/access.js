@@ -1,6 +1,7 @@
 import { Fragment, h } from "preact";
 import { div, p, span } from "../lib/dom.js";
 import { byteRate, bytes, count, duration, pascalCase, words } from "../lib/format.js";
+import { permitted, usePermissions } from "../lib/permissions.js";
 import { href } from "../lib/router.js";
 import { openDialog } from "../ui/overlays.js";
 import { action, badge, emptyState, iconAction, PageHeader, tabs } from "../ui/parts.js";
@@ -26,8 +27,16 @@ function users() {
         label: "Actions",
         style: "row-actions",
         cell: ({ name }) => [
-          iconAction("edit", `Change the password of ${name}`, () => openDialog(PasswordDialog, { user: name })),
-          iconAction("trash", `Delete ${name}`, () => openDialog(DeleteUserDialog, { user: name })),
+          permitted(
+            "PUT /users/{user}",
+            {},
+            iconAction("edit", `Change the password of ${name}`, () => openDialog(PasswordDialog, { user: name })),
+          ),
+          permitted(
+            "DELETE /users/{user}",
+            {},
+            iconAction("trash", `Delete ${name}`, () => openDialog(DeleteUserDialog, { user: name })),
+          ),
         ],
       },
     ],
@@ -62,7 +71,11 @@ function acls() {
         label: "Actions",
         style: "row-actions",
         cell: (acl) =>
-          iconAction("trash", `Delete the ACL of ${acl.principal}`, () => openDialog(DeleteAclDialog, { acl })),
+          permitted(
+            "DELETE /acls",
+            {},
+            iconAction("trash", `Delete the ACL of ${acl.principal}`, () => openDialog(DeleteAclDialog, { acl })),
+          ),
       },
     ],
     empty: emptyState("No ACLs"),
@@ -97,7 +110,11 @@ function denials() {
         style: "row-actions",
         cell: (denial) => [
           action("Explain", () => openDialog(ExplainDialog, { initial: denial }), { style: "small" }),
-          action("Allow", () => openDialog(CreateAclDialog, { initial: denial }), { style: "small" }),
+          permitted(
+            "POST /acls",
+            {},
+            action("Allow", () => openDialog(CreateAclDialog, { initial: denial }), { style: "small" }),
+          ),
         ],
       },
     ],
@@ -133,7 +150,12 @@ function quotas() {
       {
         label: "Actions",
         style: "row-actions",
-        cell: (quota) => iconAction("edit", "Edit the quotas", () => openDialog(QuotaDialog, { quota })),
+        cell: (quota) =>
+          permitted(
+            "PATCH /quotas",
+            {},
+            iconAction("edit", "Edit the quotas", () => openDialog(QuotaDialog, { quota })),
+          ),
       },
     ],
     empty: emptyState("No quotas", p(null, "A quota limits the rate of a user, a client ID or an IP address.")),
@@ -192,7 +214,11 @@ function transactions() {
         label: "Actions",
         style: "row-actions",
         cell: (each) =>
-          action("Abort", () => openDialog(AbortTransactionDialog, { id: each.transactionalId }), { style: "small" }),
+          permitted(
+            "DELETE /transactions/{transactionalId}",
+            { transactionalId: each.transactionalId },
+            action("Abort", () => openDialog(AbortTransactionDialog, { id: each.transactionalId }), { style: "small" }),
+          ),
       },
     ],
     empty: emptyState("No open transactions"),
@@ -204,36 +230,69 @@ function transactions() {
 
 const PRIMARY = /** @type {const} */ ({ icon: "plus", style: "primary" });
 
-/** @type {[key: string, label: string, list: () => Children, actions?: () => Children][]} */
+/** @type {[key: string, label: string, route: import("../lib/api.js").Route, list: () => Children, actions?: () => Children][]} */
 const TABS = [
-  ["users", "Users", users, () => action("Add user", () => openDialog(PasswordDialog, {}), PRIMARY)],
+  [
+    "users",
+    "Users",
+    "GET /users",
+    users,
+    () =>
+      permitted(
+        "PUT /users/{user}",
+        {},
+        action("Add user", () => openDialog(PasswordDialog, {}), PRIMARY),
+      ),
+  ],
   [
     "acls",
     "ACLs",
+    "GET /acls",
     acls,
     () => [
-      action("Explain access", () => openDialog(ExplainDialog, {}), { icon: "search" }),
-      action("Add ACL", () => openDialog(CreateAclDialog, {}), PRIMARY),
+      permitted(
+        "GET /acls/explain",
+        {},
+        action("Explain access", () => openDialog(ExplainDialog, {}), { icon: "search" }),
+      ),
+      permitted(
+        "POST /acls",
+        {},
+        action("Add ACL", () => openDialog(CreateAclDialog, {}), PRIMARY),
+      ),
     ],
   ],
-  ["denials", "Denials", denials],
-  ["quotas", "Quotas", quotas, () => action("Set quota", () => openDialog(QuotaDialog, {}), PRIMARY)],
-  ["clients", "Clients", clients],
-  ["usage", "Usage", clientUsage],
-  ["transactions", "Transactions", transactions],
+  ["denials", "Denials", "GET /acls/denials", denials],
+  [
+    "quotas",
+    "Quotas",
+    "GET /quotas",
+    quotas,
+    () =>
+      permitted(
+        "PATCH /quotas",
+        {},
+        action("Set quota", () => openDialog(QuotaDialog, {}), PRIMARY),
+      ),
+  ],
+  ["clients", "Clients", "GET /clients", clients],
+  ["usage", "Usage", "GET /clients/usage", clientUsage],
+  ["transactions", "Transactions", "GET /transactions", transactions],
 ];
 
-/** @param {{tab: string}} props */
+/** @param {{tab: string | undefined}} props */
 export function AccessScreen({ tab }) {
-  const [, , list, actions] = TABS.find(([key]) => key === tab) ?? [];
+  const may = usePermissions();
+  const offered = TABS.filter(([, , route]) => may(route));
+  const [current = "", , , list, actions] = TABS.find(([key]) => key === tab) ?? offered[0] ?? [];
   return h(
     Fragment,
     null,
     h(PageHeader, { title: "Access" }, actions?.()),
     tabs(
-      tab,
-      TABS.map(([key, label]) => [key, label, href("access", key)]),
+      current,
+      offered.map(([key, label]) => [key, label, href("access", key)]),
     ),
-    (list ?? users)(),
+    list?.(),
   );
 }

@@ -1,12 +1,14 @@
 // The entry point: the session, the navigation and the choice of the screen.
 import { Fragment, h, render } from "preact";
 import { useEffect, useErrorBoundary, useRef, useState } from "preact/hooks";
-import { apiEvents, call, setSessionToken, toApiError } from "../lib/api.js";
+import { apiEvents, call, currentSession, isTransient, loadSession, toApiError } from "../lib/api.js";
 import { a, aside, button, div, img, kbd, main, nav, span } from "../lib/dom.js";
+import { usePermissions } from "../lib/permissions.js";
 import { href, useLocation } from "../lib/router.js";
 import { icon } from "../ui/icons.js";
 import { Overlays, openDialog, toast } from "../ui/overlays.js";
-import { action, emptyState, errorNotice, iconAction, notice, PageHeader } from "../ui/parts.js";
+import { action, emptyState, errorNotice, iconAction, notice, PageHeader, placeholder } from "../ui/parts.js";
+import { StaleNotice } from "../ui/stale-notice.js";
 import { text } from "../ui/text.js";
 import { AccessScreen } from "./access.js";
 import { BrokerSettingsScreen } from "./broker-settings.js";
@@ -14,23 +16,26 @@ import { FinderDialog } from "./finder.js";
 import { GroupScreen } from "./group.js";
 import { GroupsScreen } from "./groups.js";
 import { LinkScreen, LinksScreen, RoleNotice } from "./links.js";
-import { LoginScreen } from "./login.js";
+import { LoginOverlay, LoginScreen } from "./login.js";
 import { OverviewScreen } from "./overview.js";
 import { RecordsScreen } from "./records.js";
 import { SubjectScreen, SubjectsScreen } from "./schemas.js";
 import { TopicScreen } from "./topic.js";
 import { TopicsScreen } from "./topics.js";
 
-/** @type {[import("../ui/icons.js").IconName, string][]} */
+/**
+ * Each section has the route without which it is of no use.
+ * @type {[import("../ui/icons.js").IconName, string, import("../lib/api.js").Route][]}
+ */
 const SECTIONS = [
-  ["overview", "Overview"],
-  ["topics", "Topics"],
-  ["records", "Records"],
-  ["schemas", "Schemas"],
-  ["groups", "Groups"],
-  ["access", "Access"],
-  ["links", "Links"],
-  ["settings", "Settings"],
+  ["overview", "Overview", "GET /cluster"],
+  ["topics", "Topics", "GET /topics"],
+  ["records", "Records", "GET /topics/{topic}/records"],
+  ["schemas", "Schemas", "GET /schemas"],
+  ["groups", "Groups", "GET /groups"],
+  ["access", "Access", "GET /transactions"],
+  ["links", "Links", "GET /links"],
+  ["settings", "Settings", "GET /cluster/configs"],
 ];
 
 /** The entries of the navigation for the screens that have none of their own. */
@@ -39,6 +44,7 @@ const PARENT_SECTIONS = new Map([
   ["trash", "topics"],
 ]);
 
+const RETRY_MS = 2000;
 const THEME_KEY = "moldau-theme";
 
 /** Switches between light and dark. The system's choice applies again when it is selected. */
@@ -86,7 +92,7 @@ function Screen({ segments: [section, name, tab] }) {
     case "groups":
       return name === undefined ? h(GroupsScreen, null) : h(GroupScreen, { group: name, tab: tab ?? "lag" });
     case "access":
-      return h(AccessScreen, { tab: name ?? "users" });
+      return h(AccessScreen, { tab: name });
     default:
       return h(Fragment, null, h(PageHeader, { title: "Not found" }), emptyState("The console has no such page"));
   }
@@ -102,9 +108,12 @@ function onShortcut(event) {
   }
 }
 
-/** @param {{session: Api.Session, onLogout: () => void}} props */
-function Shell({ session, onLogout }) {
-  const segments = useLocation();
+/** @param {{session: Api.Session}} props */
+function Shell({ session }) {
+  const may = usePermissions();
+  const requested = useLocation();
+  const isHome = requested[0] === "" || requested[0] === "overview";
+  const segments = isHome && may.isKnown && !may("GET /cluster") ? ["topics"] : requested;
   const [section = "", name] = segments;
   const current = PARENT_SECTIONS.get(section) ?? section;
   const page = JSON.stringify([current, current === "access" || current === "settings" ? null : name]);
@@ -127,7 +136,7 @@ function Shell({ session, onLogout }) {
       "sidebar",
       button({ type: "button", class: "button skip", onClick: () => content.current?.focus() }, "Skip to content"),
       a(
-        { class: "brand", href: href("overview") },
+        { class: "brand", href: href() },
         img({ src: "console/images/logo.svg", alt: "", width: 28, height: 28 }),
         "Moldau",
       ),
@@ -144,7 +153,7 @@ function Shell({ session, onLogout }) {
       ),
       nav(
         { "aria-label": "Main" },
-        SECTIONS.map(([key, label]) =>
+        SECTIONS.filter(([, , route]) => may(route)).map(([key, label]) =>
           a({ href: href(key), "aria-current": key === current ? "page" : undefined }, icon(key), label),
         ),
       ),
@@ -155,28 +164,45 @@ function Shell({ session, onLogout }) {
           session.loginRequired ? text(session.principal?.replace(/^User:/, "") ?? null) : location.host,
         ),
         iconAction("theme", "Switch between light and dark", toggleTheme),
-        session.loginRequired && iconAction("logout", "Log out", onLogout),
+        session.loginRequired && iconAction("logout", "Log out", logOut),
       ),
     ),
-    main({ ref: content, tabIndex: -1 }, h(RoleNotice, null), h(Screen, { key: page, segments })),
+    main(
+      { ref: content, tabIndex: -1 },
+      h(StaleNotice, null),
+      may("GET /cluster/role") && h(RoleNotice, null),
+      may.isKnown ? h(Screen, { key: page, segments }) : placeholder(),
+    ),
     h(Overlays, null),
   );
 }
 
-function App() {
-  const [session, setSession] = useState(/** @type {Api.Session | null} */ (null));
-  const [error, setError] = useState(/** @type {import("../lib/api.js").ApiError | null} */ (null));
-  /** @param {Api.Session} next */
-  const onSession = (next) => {
-    setSessionToken(next);
-    setSession(next);
+/** Reloading discards everything that the user has seen. */
+function logOut() {
+  const restart = () => {
+    history.replaceState(null, "", href());
+    location.reload();
   };
-  const load = () => call("GET /session", {}).then(onSession, (thrown) => setError(toApiError(thrown)));
+  call("DELETE /session", {}).then(restart, (thrown) => {
+    const error = toApiError(thrown);
+    return error.status === 401 ? restart() : toast(error.message);
+  });
+}
+
+function App() {
+  const [session, setSession] = useState(currentSession);
+  const [error, setError] = useState(/** @type {import("../lib/api.js").ApiError | null} */ (null));
+  const lastLogin = useRef(session);
+  const load = () => loadSession().catch((thrown) => setError(toApiError(thrown)));
   useEffect(() => {
+    apiEvents.addEventListener("session", () => setSession(currentSession()));
+    apiEvents.addEventListener("replaced", () => location.reload(), { once: true });
     load();
-    apiEvents.addEventListener("unauthenticated", load);
-    return () => apiEvents.removeEventListener("unauthenticated", load);
   }, []);
+  useEffect(() => {
+    const timer = error && !session && isTransient(error) ? setTimeout(load, RETRY_MS) : undefined;
+    return () => clearTimeout(timer);
+  }, [error]);
   if (!session) {
     return (
       error &&
@@ -186,16 +212,18 @@ function App() {
       )
     );
   }
-  if (session.principal === null) {
-    return h(LoginScreen, { methods: session.loginMethods, onSession });
+  if (session.principal !== null) {
+    lastLogin.current = session;
   }
-  // Reloading discards everything that the user has seen.
-  const onLogout = () =>
-    call("DELETE /session", {}).then(
-      () => location.reload(),
-      (thrown) => toast(toApiError(thrown).message),
-    );
-  return h(Shell, { session, onLogout });
+  const methods = session.loginMethods;
+  return lastLogin.current
+    ? h(
+        Fragment,
+        null,
+        h(Shell, { session: lastLogin.current }),
+        session.principal === null && h(LoginOverlay, { methods }),
+      )
+    : h(LoginScreen, { methods });
 }
 
 applyTheme();

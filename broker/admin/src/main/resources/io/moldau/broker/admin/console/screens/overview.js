@@ -3,6 +3,7 @@ import { call } from "../lib/api.js";
 import { a, dd, div, dl, dt, h2, h3, header, li, p, section, span, strong, ul } from "../lib/dom.js";
 import { byteRate, bytes, count, duration, plural, words } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
+import { permitted } from "../lib/permissions.js";
 import { href } from "../lib/router.js";
 import { ActionDialog, openDialog, toast } from "../ui/overlays.js";
 import {
@@ -16,6 +17,7 @@ import {
   placeholder,
   stats,
   titled,
+  unavailableNotice,
 } from "../ui/parts.js";
 import { dataTable } from "../ui/table.js";
 import { escaped, mono, muted, text, topicLink } from "../ui/text.js";
@@ -26,8 +28,14 @@ import { TrafficCharts } from "./traffic.js";
 const REFRESH_MS = 2000;
 const BACKGROUND_ROWS = 10;
 
-/** @param {Api.Problem[]} problems */
-function health(problems) {
+/**
+ * @param {Api.Problem[]} problems
+ * @param {boolean} stale
+ */
+function health(problems, stale) {
+  if (problems.length === 0 && stale) {
+    return notice("info", strong(null, "The cluster's health is unknown. "), "The figures below are not current.");
+  }
   if (problems.length === 0) {
     return notice("ok", strong(null, "The cluster is healthy. "), "No node, disk or partition needs attention.");
   }
@@ -85,6 +93,10 @@ function nodeCard(node, overview) {
   ];
   const missing = overview.unavailableNodes.find((each) => each.node === node.id);
   const isImpaired = overview.problems.some((each) => each.kind === "node_impaired" && each.node === node.id);
+  const state =
+    missing && node.state !== "fenced"
+      ? badge("No response", "warning")
+      : badge(node.state === "fenced" ? "Offline" : words(node.state), tones[node.state]);
   return section(
     `card node ${node.state}`,
     header(
@@ -95,7 +107,7 @@ function nodeCard(node, overview) {
       !node.voter && badge("Observer"),
       !node.broker && badge("No partitions"),
       node.rack !== null && badge(text(node.rack)),
-      span("node-state", badge(node.state === "fenced" ? "Offline" : words(node.state), tones[node.state])),
+      span("node-state", state),
     ),
     div(
       "muted mono",
@@ -140,10 +152,14 @@ function Balancer() {
       escaped(data.detail),
       remaining > 0 && ` ${plural(remaining, "move")} with ${bytes(data.remainingBytes)} remaining.`,
     ),
-    action(isPaused ? "Resume" : "Pause", () => openDialog(BalancerDialog, { paused: !isPaused }), {
-      icon: isPaused ? "play" : "pause",
-      style: "small",
-    }),
+    permitted(
+      "PUT /balancer",
+      {},
+      action(isPaused ? "Resume" : "Pause", () => openDialog(BalancerDialog, { paused: !isPaused }), {
+        icon: isPaused ? "play" : "pause",
+        style: "small",
+      }),
+    ),
   );
 }
 
@@ -159,17 +175,24 @@ function Moves() {
     { label: "Progress", style: "optional", cell: (move) => meter((move.copiedBytes ?? 0) / (move.sizeBytes || 1)) },
   ];
   return data?.total
-    ? titled(plural(data.total, "running move"), div("card list", dataTable("Moves", columns, data.items)))
+    ? titled(
+        plural(data.total, "running move"),
+        div("card list", unavailableNotice(data.unavailableNodes), dataTable("Moves", columns, data.items)),
+      )
     : null;
 }
 
-/** @param {Api.Overview} overview */
-function content(overview) {
-  const active = overview.nodes.filter((node) => node.state === "active").length;
+/**
+ * @param {Api.Overview} overview
+ * @param {boolean} stale
+ */
+function content(overview, stale) {
+  const silent = overview.unavailableNodes.map(({ node }) => node);
+  const active = overview.nodes.filter((node) => node.state === "active" && !silent.includes(node.id)).length;
   return h(
     Fragment,
     null,
-    health(overview.problems),
+    health(overview.problems, stale),
     stats([
       ["Active nodes", active, `of ${overview.nodes.length}`],
       ["Controller", overview.controller === null ? "None" : `Node ${overview.controller}`],
@@ -198,13 +221,13 @@ function content(overview) {
 }
 
 export function OverviewScreen() {
-  const { data, error } = useApi("GET /cluster", {}, REFRESH_MS);
+  const { data, error, stale } = useApi("GET /cluster", {}, REFRESH_MS);
   const detail = data && span(null, "Cluster ", mono(data.clusterId), ` · served by node ${data.node}`);
   return h(
     Fragment,
     null,
     h(PageHeader, { title: "Overview", detail }),
     errorNotice(error),
-    data ? content(data) : !error && placeholder(),
+    data ? content(data, stale) : !error && placeholder(),
   );
 }

@@ -3,25 +3,16 @@ import { useState } from "preact/hooks";
 import { div, p, span } from "../lib/dom.js";
 import { byteRate, bytes, compact, count, plural, words } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
+import { permitted, usePermissions } from "../lib/permissions.js";
 import { href } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
 import { checkbox } from "../ui/fields.js";
 import { openDialog } from "../ui/overlays.js";
-import {
-  action,
-  badge,
-  emptyState,
-  errorNotice,
-  iconAction,
-  meter,
-  PageHeader,
-  placeholder,
-  stats,
-  tabs,
-} from "../ui/parts.js";
+import { action, badge, emptyState, iconAction, meter, PageHeader, placeholder, stats, tabs } from "../ui/parts.js";
 import { serverList } from "../ui/table.js";
 import { ago, mono, muted, text } from "../ui/text.js";
 import { GROUP_COLUMNS } from "./groups.js";
+import { topicError } from "./missing-topic.js";
 import { RecordBrowser } from "./records.js";
 import { readableSetting, sourceBadge } from "./setting-values.js";
 import { AddPartitionsDialog, DeleteTopicDialog, EditSettingDialog } from "./topic-dialogs.js";
@@ -49,7 +40,11 @@ function Partitions({ topic }) {
     name: "partitions",
     request: { topic: topic.name },
     searchable: false,
-    filters: action("Add partitions", () => openDialog(AddPartitionsDialog, { topic }), { icon: "plus" }),
+    filters: permitted(
+      "POST /topics/{topic}/partitions",
+      { topic: topic.name },
+      action("Add partitions", () => openDialog(AddPartitionsDialog, { topic }), { icon: "plus" }),
+    ),
     columns: [
       { label: "Partition", sort: "partition", cell: (each) => span("name", each.partition) },
       {
@@ -105,11 +100,15 @@ function Settings({ topic }) {
         label: "Actions",
         style: "row-actions",
         cell: (setting) =>
-          iconAction(
-            "edit",
-            `Edit ${setting.name}`,
-            () => openDialog(EditSettingDialog, { topic: topic.name, setting }),
-            setting.readOnly,
+          permitted(
+            "PATCH /topics/{topic}/configs",
+            { topic: topic.name },
+            iconAction(
+              "edit",
+              `Edit ${setting.name}`,
+              () => openDialog(EditSettingDialog, { topic: topic.name, setting }),
+              setting.readOnly,
+            ),
           ),
       },
     ],
@@ -238,23 +237,24 @@ function StoreRequests() {
   });
 }
 
-/** @type {Record<string, import("preact").FunctionComponent<TabProps>>} */
-const TABS = {
-  partitions: Partitions,
-  records: RecordBrowser,
-  settings: Settings,
-  consumers: Consumers,
-  producers: Producers,
-  retention: Retention,
-  tiers: Tiers,
-  store: StoreRequests,
-};
+/** @type {[key: string, content: import("preact").FunctionComponent<TabProps>, route: import("../lib/api.js").Route][]} */
+const TABS = [
+  ["partitions", Partitions, "GET /topics/{topic}/partitions"],
+  ["records", RecordBrowser, "GET /topics/{topic}/records"],
+  ["settings", Settings, "GET /topics/{topic}/configs"],
+  ["consumers", Consumers, "GET /groups"],
+  ["producers", Producers, "GET /topics/{topic}/producers"],
+  ["retention", Retention, "GET /topics/{topic}/segments"],
+  ["tiers", Tiers, "GET /topics/{topic}/tiers"],
+  ["store", StoreRequests, "GET /store/requests"],
+];
 
 const TIERED_TABS = ["tiers", "store"];
 
 /** @param {{topic: string, tab: string}} props */
 export function TopicScreen({ topic: name, tab }) {
   const { data: topic, error } = useApi("GET /topics/{topic}", { topic: name }, 3000);
+  const may = usePermissions({ topic: name });
   return h(
     Fragment,
     null,
@@ -265,11 +265,15 @@ export function TopicScreen({ topic: name, tab }) {
         parent: ["Topics", href("topics")],
         detail: topic && div("badges", mono(topic.id), topicBadges(topic)),
       },
-      topic && action("Delete records", () => openDialog(TrimDialog, { topic }), { icon: "empty" }),
-      topic && action("Delete", () => openDialog(DeleteTopicDialog, { topic }), { icon: "trash", style: "danger" }),
+      topic &&
+        may("POST /topics/{topic}/trim") &&
+        action("Delete records", () => openDialog(TrimDialog, { topic }), { icon: "empty" }),
+      topic &&
+        may("DELETE /topics/{topic}") &&
+        action("Delete", () => openDialog(DeleteTopicDialog, { topic }), { icon: "trash", style: "danger" }),
     ),
-    errorNotice(error),
-    topic
+    topicError(name, error),
+    topic && may.isKnown
       ? [
           stats([
             ["Partitions", count(topic.partitions), `× ${plural(topic.replicationFactor, "replica")}`],
@@ -281,11 +285,11 @@ export function TopicScreen({ topic: name, tab }) {
           ]),
           tabs(
             tab,
-            Object.keys(TABS)
-              .filter((key) => topic.remoteBytes !== null || !TIERED_TABS.includes(key))
-              .map((key) => [key, words(key), href("topics", name, key)]),
+            TABS.filter(
+              ([key, , route]) => may(route) && (topic.remoteBytes !== null || !TIERED_TABS.includes(key)),
+            ).map(([key]) => [key, words(key), href("topics", name, key)]),
           ),
-          h((Object.hasOwn(TABS, tab) && TABS[tab]) || Partitions, { topic }),
+          h(TABS.find(([key]) => key === tab)?.[1] ?? Partitions, { topic }),
         ]
       : !error && placeholder(),
   );

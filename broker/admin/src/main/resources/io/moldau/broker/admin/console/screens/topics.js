@@ -2,6 +2,7 @@ import { Fragment, h } from "preact";
 import { useState } from "preact/hooks";
 import { div, p, span } from "../lib/dom.js";
 import { byteRate, bytes, compact, count } from "../lib/format.js";
+import { permitted, usePermissions } from "../lib/permissions.js";
 import { href } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
 import { checkbox } from "../ui/fields.js";
@@ -75,16 +76,25 @@ const TRASH_COLUMNS = [
     label: "Actions",
     style: "row-actions",
     cell: (topic) => [
-      action("Restore", () => openDialog(RestoreTopicDialog, { name: topic.name, id: topic.id }), {
-        icon: "undo",
-        style: "small",
-      }),
-      iconAction("trash", `Purge ${topic.name}`, () => openDialog(PurgeTopicDialog, { topic })),
+      permitted(
+        "POST /trash/{topic}/restore",
+        { topic: topic.name },
+        action("Restore", () => openDialog(RestoreTopicDialog, { name: topic.name, id: topic.id }), {
+          icon: "undo",
+          style: "small",
+        }),
+      ),
+      permitted(
+        "DELETE /trash/{topic}",
+        { topic: topic.name },
+        iconAction("trash", `Purge ${topic.name}`, () => openDialog(PurgeTopicDialog, { topic })),
+      ),
     ],
   },
 ];
 
 function TopicList() {
+  const may = usePermissions();
   const [internal, setInternal] = useState(false);
   return serverList("GET /topics", {
     name: "topics",
@@ -92,11 +102,13 @@ function TopicList() {
     columns: TOPIC_COLUMNS,
     order: { sort: "name", descending: false },
     filters: checkbox("Internal topics", internal, setInternal),
-    empty: emptyState(
-      "No topics yet",
-      p(null, "Create a topic, or produce a record to a new one."),
-      commandLine("echo hello | moldau produce greetings"),
-    ),
+    empty: may("POST /topics")
+      ? emptyState(
+          "No topics yet",
+          p(null, "Create a topic, or produce a record to a new one."),
+          commandLine("echo hello | moldau produce greetings"),
+        )
+      : emptyState("No topics", p(null, "The list has only the topics that you may describe.")),
     command: moldau("topics list", [], { "--internal": internal }),
   });
 }
@@ -123,7 +135,11 @@ export function TopicsScreen({ tab }) {
     h(
       PageHeader,
       { title: "Topics" },
-      action("Create topic", () => openDialog(CreateTopicDialog, {}), { icon: "plus", style: "primary" }),
+      permitted(
+        "POST /topics",
+        {},
+        action("Create topic", () => openDialog(CreateTopicDialog, {}), { icon: "plus", style: "primary" }),
+      ),
     ),
     tabs(tab, [
       ["topics", "All topics", href("topics")],
