@@ -28,7 +28,7 @@ public final class SettingUnits {
                     3_600_000L);
     private static final Pattern SIZE_NAME =
             Pattern.compile(
-                    ".*\\.(bytes|bytes\\.per\\.(second|node)|(buffer|receive)\\.size|throttled\\.rate)");
+                    ".*\\.(bytes|bytes\\.per\\.(second|node)|(buffer|receive)\\.size|throttled\\.rate)|.*_byte_rate");
     private static final List<String> SIZE_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Pattern SIZE = Pattern.compile("(\\d{1,19}(?:\\.\\d{1,9})?) ?([A-Za-z]+)");
 
