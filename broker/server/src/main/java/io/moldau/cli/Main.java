@@ -39,6 +39,7 @@ import io.moldau.cli.node.StartCommand;
 import io.moldau.cli.node.StraysCommand;
 import io.moldau.cli.profile.ProfileDefaults;
 import io.moldau.cli.profile.ProfilesCommand;
+import io.moldau.cli.quota.QuotasCommand;
 import io.moldau.cli.records.ConsumeCommand;
 import io.moldau.cli.records.ProduceCommand;
 import io.moldau.cli.remote.RemoteCommand;
@@ -99,6 +100,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
                     "top",
                     "users",
                     "acls",
+                    "quotas",
                     "apply",
                     "link",
                     "strays",
@@ -198,6 +200,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
             case "top" -> new TopCommand();
             case "users" -> new UsersCommand();
             case "acls" -> new AclsCommand();
+            case "quotas" -> new QuotasCommand();
             case "apply" -> new ApplyCommand();
             case "check" -> new ConfigCheckCommand();
             case "import" -> new KafkaImportCommand();

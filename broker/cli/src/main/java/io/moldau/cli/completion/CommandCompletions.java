@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /// The words that can follow one command.
 ///
 /// @param path the command's name with those of its parents, such as `moldau topics list`
-/// @param takesNames whether a positional argument can be a topic or a group
+/// @param takesNames whether a positional argument can be a [NameKind]
 record CommandCompletions(
         String path, List<Word> subcommands, List<Flag> options, boolean takesNames) {
     record Word(String text, String description) {}

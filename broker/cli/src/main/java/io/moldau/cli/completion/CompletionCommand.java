@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "completion",
         description =
-                "Print a script that completes commands, options, topics and groups in bash, zsh or fish.")
+                "Print a script that completes commands, options, topics, groups and quotas in bash, zsh or fish.")
 public final class CompletionCommand extends MoldauCommand {
     enum Shell {
         BASH,

@@ -10,7 +10,11 @@ import picocli.CommandLine.Model.OptionSpec;
 /// The names in a cluster that can complete an argument, which its label or option name states.
 enum NameKind {
     TOPIC,
-    GROUP;
+    GROUP,
+    QUOTA,
+    QUOTA_USER,
+    QUOTA_CLIENT_ID,
+    QUOTA_IP;
 
     /// The topics that these commands take do not exist.
     private static final Set<String> OTHER_TOPICS =
@@ -24,9 +28,15 @@ enum NameKind {
         if (argument.paramLabel().matches("TOPIC\\b.*") || name.equals("--topic")) {
             return Optional.of(TOPIC);
         }
-        return argument.paramLabel().matches("GROUP\\b.*") || name.equals("--group")
-                ? Optional.of(GROUP)
-                : Optional.empty();
+        if (argument.paramLabel().matches("GROUP\\b.*") || name.equals("--group")) {
+            return Optional.of(GROUP);
+        }
+        return switch (name) {
+            case "--for-user" -> Optional.of(QUOTA_USER);
+            case "--for-client-id" -> Optional.of(QUOTA_CLIENT_ID);
+            case "--for-ip" -> Optional.of(QUOTA_IP);
+            default -> Optional.of(QUOTA).filter(_ -> argument.paramLabel().equals("QUOTA"));
+        };
     }
 
     /// Returns the kind that the preceding positional argument states, as in `configs describe

@@ -2,24 +2,32 @@ package io.moldau.cli.completion;
 
 import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.common.ClientOptions;
+import io.moldau.metadata.QuotaKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Lists the topics or groups that fit one word of a command line, from the cluster that the
-/// command would connect to. The command is parsed but never run.
+/// Lists the names that fit one word of a command line, from the cluster that the command would
+/// connect to. The command is parsed but never run.
 ///
 /// @param commandLine the parser of that command
 record NameLookup(CommandLine commandLine, Duration timeout) {
@@ -100,7 +108,31 @@ record NameLookup(CommandLine commandLine, Duration timeout) {
                     admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
             case GROUP ->
                     admin.listGroups().valid().get().stream().map(GroupListing::groupId).toList();
+            case QUOTA -> Arrays.stream(QuotaKey.values()).map(QuotaKey::toString).toList();
+            case QUOTA_USER -> {
+                var users = namesWithQuotas(admin, ClientQuotaEntity.USER);
+                try {
+                    users.addAll(admin.describeUserScramCredentials().users().get());
+                } catch (ExecutionException _) {
+                    // Listing the SCRAM users needs another permission than listing the quotas.
+                }
+                yield users;
+            }
+            case QUOTA_CLIENT_ID -> namesWithQuotas(admin, ClientQuotaEntity.CLIENT_ID);
+            case QUOTA_IP -> namesWithQuotas(admin, ClientQuotaEntity.IP);
         };
+    }
+
+    private static Set<String> namesWithQuotas(Admin admin, String type) throws Exception {
+        return admin
+                .describeClientQuotas(ClientQuotaFilter.all())
+                .entities()
+                .get()
+                .keySet()
+                .stream()
+                .map(entity -> entity.entries().get(type))
+                .filter(Objects::nonNull)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /// Any client chooses the name of its group. A name such as `-bhost:9092` would be an option.

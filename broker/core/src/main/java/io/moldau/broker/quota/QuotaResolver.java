@@ -1,5 +1,6 @@
 package io.moldau.broker.quota;
 
+import io.moldau.broker.quota.value.QuotaEntities;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
@@ -8,9 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the quota that applies to a client. For each quota type, the first configured entity wins,
-/// in Kafka's order of precedence: the named user, the default user, and then the client id alone.
-/// For a user, the named client id precedes the default client id, which precedes the user alone.
+/// Finds the quota that applies to a client, in the order of [QuotaEntities#matching].
 final class QuotaResolver {
     static final QuotaResolver NONE = new QuotaResolver(Map.of());
 
@@ -40,40 +39,17 @@ final class QuotaResolver {
     }
 
     @Nullable Scope find(QuotaKey key, String user, String clientId) {
-        var userName = new Name(user);
-        var clientName = new Name(clientId);
-        var userAndClientId = new ClientKey(user, clientId);
-        var userOnly = new ClientKey(user, null);
-        var scope =
-                scopeOf(key, QuotaEntity.ofUserAndClient(userName, clientName), userAndClientId);
-        scope =
-                orElse(
-                        scope,
-                        key,
-                        QuotaEntity.ofUserAndClient(userName, Name.DEFAULT),
-                        userAndClientId);
-        scope = orElse(scope, key, QuotaEntity.ofUser(userName), userOnly);
-        scope =
-                orElse(
-                        scope,
-                        key,
-                        QuotaEntity.ofUserAndClient(Name.DEFAULT, clientName),
-                        userAndClientId);
-        scope =
-                orElse(
-                        scope,
-                        key,
-                        QuotaEntity.ofUserAndClient(Name.DEFAULT, Name.DEFAULT),
-                        userAndClientId);
-        scope = orElse(scope, key, QuotaEntity.ofUser(Name.DEFAULT), userOnly);
-        var clientIdOnly = new ClientKey(null, clientId);
-        scope = orElse(scope, key, QuotaEntity.ofClient(clientName), clientIdOnly);
-        return orElse(scope, key, QuotaEntity.ofClient(Name.DEFAULT), clientIdOnly);
-    }
-
-    private @Nullable Scope orElse(
-            @Nullable Scope found, QuotaKey key, QuotaEntity entity, ClientKey owner) {
-        return found == null ? scopeOf(key, entity, owner) : found;
+        for (var entity : QuotaEntities.matching(user, clientId)) {
+            var owner =
+                    new ClientKey(
+                            entity.user() == null ? null : user,
+                            entity.clientId() == null ? null : clientId);
+            var scope = scopeOf(key, entity, owner);
+            if (scope != null) {
+                return scope;
+            }
+        }
+        return null;
     }
 
     private @Nullable Scope scopeOf(QuotaKey key, QuotaEntity entity, Object owner) {

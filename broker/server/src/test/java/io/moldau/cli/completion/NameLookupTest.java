@@ -33,6 +33,8 @@ class NameLookupTest {
     static void start() throws Exception {
         node = TestNodes.standalone(directory);
         node.commands().run("topics create orders");
+        node.commands().run("quotas set --for-user ann --for-client-id shop request_percentage=9");
+        node.commands().run("quotas set --for-default-user request_percentage=100000");
         try (var admin = TestClients.of(node.bootstrap()).admin()) {
             for (var group : List.of("app:1", "a $(b)'", "-bother:9092", "a\nb", "a\u001b[2J")) {
                 var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
@@ -72,6 +74,9 @@ class NameLookupTest {
                 "consume orders -b NODE -G app:||; 1",
                 "groups describe -b NODE |a\\ |; a\\ \\$\\(b\\)\\'",
                 "groups describe -b NODE '|a|; app:1",
+                "quotas list -b NODE --for-user ||; ann",
+                "quotas explain -b NODE --for-client-id |s|; shop",
+                "quotas delete -b NODE --for-user ann |pro|; producer_byte_rate",
                 "topics create -b NODE |o|;",
                 "topics alter orders -b NODE |o|;",
                 "topics describe -b NODE --user alice |o|;",

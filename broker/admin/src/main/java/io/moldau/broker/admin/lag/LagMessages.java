@@ -176,7 +176,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
         return new Text(
                 "%s is paused for %s after a fetch, because it exceeds a quota. %s"
                         .formatted(owner(worst), UnitFormat.duration(pauseMs), pace(affected)),
-                "Raise consumer_byte_rate or request_percentage of its user or client id; 'moldau kafka-configs --describe --entity-type users' and '--entity-type clients' list them.");
+                "Raise consumer_byte_rate or request_percentage of its user or client id; 'moldau quotas explain' shows which quota applies.");
     }
 
     private static Text stuck(List<PartitionFacts> affected) {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.apache.kafka.common.config.ConfigDef.Range;
 
 /// Defines the quota windows and the connection creation rate. The quotas themselves are set with
-/// `kafka-configs`.
+/// `moldau quotas`.
 public final class QuotaSettings {
     public static final Setting CONNECTION_RATE =
             ofInt(
