@@ -175,9 +175,13 @@ public final class Diagnostics {
         var request = new NodeRequest(node.id());
         var direct = tryNode(() -> api.callNode(node, ApiRoutes.NODE_METRICS, request).text());
         Callable<String> fromApi = () -> api.call(ApiRoutes.NODE_METRICS, request).text();
-        return (direct.isPresent() ? direct.get() : metricsWithoutListener(node, fromApi))
-                .lines()
-                .toList();
+        return linesOf(direct.isPresent() ? direct.get() : metricsWithoutListener(node, fromApi));
+    }
+
+    /// Only a line feed ends a line of metrics. The format does not escape a carriage return in a
+    /// label, such as a group id.
+    private static List<String> linesOf(String metrics) {
+        return List.of(metrics.split("\n"));
     }
 
     /// Prefers the node's own endpoint to the API, because it depends on no other node.
@@ -215,7 +219,7 @@ public final class Diagnostics {
     private String scrape(Node node) throws Exception {
         var url = locator.urlOf(node);
         var response = http.get(url, METRICS_PATH);
-        if (response.requiresLogin() || response.body().lines().anyMatch(HIDES_SERIES)) {
+        if (response.requiresLogin() || linesOf(response.body()).stream().anyMatch(HIDES_SERIES)) {
             return listeners.read(node.id(), METRICS_PATH);
         }
         if (response.status() != HttpURLConnection.HTTP_OK) {

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
+import io.moldau.broker.text.ControlCharacters;
+import io.moldau.broker.text.Json;
 import io.moldau.cli.AgedRecords;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.admin.ProblemReader;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
@@ -44,6 +48,37 @@ class TopCommandTest {
             assertThat(node.commands().output("top", "--seconds", "0.1", "--format", "json"))
                     .startsWith("{\"problems\":[")
                     .contains("{\"group\":\"billing\",\"recordsPerSecond\":0.0,\"lag\":6,");
+        }
+    }
+
+    @Test
+    void showsNamesWithAnyControlCharacter() throws Exception {
+        var name = new StringBuilder("a\r\"}\\,=\u2028\u202e\u007f\u0085");
+        IntStream.range(0, ' ').forEach(name::appendCodePoint);
+        name.append("z"); // The client trims its id.
+        var shown = ControlCharacters.replace(name.toString());
+        try (var node = TestNodes.monitored(directory);
+                var admin =
+                        Admin.create(
+                                Map.of(
+                                        "bootstrap.servers",
+                                        node.bootstrap(),
+                                        "client.id",
+                                        "c" + name))) {
+            AgedRecords.produce(node, "orders", 0, false);
+            node.clients().commit(name.toString(), "orders", 4);
+            admin.listTopics().names().get();
+
+            assertThat(node.commands().output("top", "--seconds", "0.1"))
+                    .containsPattern("\n" + Pattern.quote(shown) + " +0/s +6 ")
+                    .doesNotContain("Cannot read", "not shown");
+            assertThat(node.commands().output("top", "--seconds", "0.1", "--format", "json"))
+                    .contains("{\"group\":" + Json.of(name.toString()) + ",");
+            assertThat(node.commands().output("clients", "--seconds", "0.1")).contains("c" + shown);
+            for (var line : List.of("groups list", "cluster health", "cluster check")) {
+                assertThat(CommandResult.of(line + " -b " + node.bootstrap()).text())
+                        .doesNotContain("Exception", "\r", "\u001b");
+            }
         }
     }
 
