@@ -29,6 +29,8 @@ final class S3Failures {
                     "InvalidTokenId",
                     "TokenRefreshRequired");
 
+    private static final Set<String> PERMISSION_CODES = Set.of("AccessDenied", "Forbidden");
+
     private record Diagnosis(Kind kind, String cause, String remedy) {}
 
     private final S3Config config;
@@ -41,7 +43,8 @@ final class S3Failures {
 
     /// Whether a newer access key may help.
     static boolean rejectsKey(IOException failure) {
-        return failure instanceof S3Exception error && KEY_CODES.contains(error.code());
+        return failure instanceof S3Exception error
+                && (error.status() == 401 || KEY_CODES.contains(error.code()));
     }
 
     StoreException explain(Operation operation, String key, IOException failure) {
@@ -112,6 +115,12 @@ final class S3Failures {
     }
 
     private Diagnosis ofStatus(Operation operation, S3Exception error) {
+        if (isOutOfSpace(error)) {
+            return new Diagnosis(
+                    error.isTemporary() ? Kind.UNAVAILABLE : Kind.DENIED,
+                    "the store is full, or a quota of the bucket or its account is used up",
+                    "Raise the quota, or free space in the store");
+        }
         if (error.isTemporary()) {
             return new Diagnosis(
                     Kind.UNAVAILABLE,
@@ -121,6 +130,12 @@ final class S3Failures {
         if (error.status() == 416) {
             return new Diagnosis(
                     Kind.OUT_OF_RANGE, "the object ends before the requested range", "");
+        }
+        if (error.status() == 401) {
+            return denied(
+                    "the server does not accept the access key from " + config.credentialsOrigin(),
+                    "Check the key's id and secret, that it has not expired, and that %s is its store"
+                            .formatted(setting("endpoint")));
         }
         if (error.code().isEmpty() || error.code().equals(S3Exception.NOT_S3)) {
             return namesOtherRegion(error)
@@ -135,18 +150,31 @@ final class S3Failures {
                     "Check that the key exists in the bucket's region and is enabled, its policy, and %s"
                             .formatted(setting("sse.kms.key.id")));
         }
-        if (error.status() == 401 || error.status() == 403) {
+        if (error.status() == 403 && PERMISSION_CODES.contains(error.code())) {
             return denied(
                     "the access key from %s lacks a permission"
                             .formatted(config.credentialsOrigin()),
                     "Allow %s in its policy and the bucket's, and the use of the bucket's KMS key if it has one"
                             .formatted(permission(operation)));
         }
+        if (error.status() == 403) {
+            return denied(
+                    "the server refuses the request",
+                    "Look up this error in the store's documentation, and check the state of the account and the bucket, and that the key from %s is allowed %s"
+                            .formatted(config.credentialsOrigin(), permission(operation)));
+        }
         return misconfigured(
                 "the server rejected the request",
                 operation == Operation.PUT
                         ? "Check %s and %s".formatted(setting("endpoint"), setting("sse.type"))
                         : "Check %s".formatted(setting("endpoint")));
+    }
+
+    /// S3 has no such code. Other stores use several, such as MinIO's
+    /// `XMinioAdminBucketQuotaExceeded`, and with the status 429 or 503 they mean a request rate.
+    private static boolean isOutOfSpace(S3Exception error) {
+        return error.status() == 507
+                || (!error.isTemporary() && error.code().endsWith("QuotaExceeded"));
     }
 
     private boolean namesOtherRegion(S3Exception error) {

@@ -13,7 +13,8 @@ public class StoreException extends IOException {
         OUT_OF_RANGE,
         /// The store did not respond, or failed. A later call may succeed.
         UNAVAILABLE,
-        /// The credentials are missing or wrong, or lack a permission.
+        /// The credentials are missing or wrong, or the store refuses the request for its
+        /// permissions or a quota.
         DENIED,
         /// The bucket, the region, another setting or the node's clock is wrong.
         MISCONFIGURED

@@ -119,6 +119,14 @@ class S3StoreTest {
     }
 
     @Test
+    void fullStoreIsExplained() {
+        server.fail(507, "XMinioStorageFull").fail(507, "XMinioStorageFull");
+        open("retries=1");
+
+        assertFails(() -> store.delete("a"), Kind.UNAVAILABLE, "the store is full");
+    }
+
+    @Test
     void retriesAreLimited() {
         server.fail(500, "InternalError").fail(500, "InternalError").respond(204, "");
         open("retries=1");
@@ -129,6 +137,12 @@ class S3StoreTest {
     @ParameterizedTest
     @CsvSource({
         "403, AccessDenied, DENIED, Allow s3:DeleteObject",
+        "401, Unauthorized, DENIED, does not accept the access key",
+        "401, AccessDenied, DENIED, does not accept the access key",
+        "401, '', DENIED, does not accept the access key",
+        "403, QuotaExceeded, DENIED, Raise the quota",
+        "400, XMinioAdminBucketQuotaExceeded, DENIED, Raise the quota",
+        "403, AccountProblem, DENIED, check the state of the account",
         "400, ExpiredToken, DENIED, is expired or invalid",
         "301, PermanentRedirect, MISCONFIGURED, Set remote.storage.s3.region=eu-west-1",
         "400, KMS.DisabledException, MISCONFIGURED, cannot use the KMS key",
