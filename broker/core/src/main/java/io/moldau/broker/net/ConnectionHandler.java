@@ -258,6 +258,11 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
         return finished;
     }
 
+    /// Runs `task` once the client can send no more requests. The handler must have been added.
+    void onInputEnded(Runnable task) {
+        var _ = connection.onEnd(task);
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         var channel = context.channel();

@@ -16,12 +16,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Counts connections and enforces their limits as Kafka does. At the limit of a listener or of the
 /// broker, accepting stops and new connections wait in the listen backlog. Connections beyond the
 /// limit of an IP address are closed.
+///
+/// A client that leaves during a request gives up its place in the limit of its address at once.
+/// Its requests are still processed and hold memory, so an address can have as many such
+/// connections as its limit; further ones keep their places.
 ///
 /// Thread-safe: listeners may run on different event loops.
 final class ConnectionQuotas {
@@ -31,11 +36,16 @@ final class ConnectionQuotas {
     static final AttributeKey<CompletableFuture<Void>> CONNECTION_FINISHED =
             AttributeKey.valueOf("connectionFinished");
 
+    /// Completes when the client can send no more requests. Usually it has disconnected.
+    static final AttributeKey<CompletableFuture<Void>> INPUT_ENDED =
+            AttributeKey.valueOf("inputEnded");
+
     /// The limits in effect, with the hosts of the overrides resolved.
     private record Resolved(ConnectionLimits limits, Map<InetAddress, Integer> overrides) {}
 
     private final AtomicInteger total = new AtomicInteger();
     private final Map<InetAddress, Integer> byAddress = new ConcurrentHashMap<>();
+    private final Map<InetAddress, Integer> endedByAddress = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> byListener = new ConcurrentHashMap<>();
     private final List<ListenerQuota> listenerQuotas = new CopyOnWriteArrayList<>();
     private volatile Resolved current;
@@ -112,23 +122,25 @@ final class ConnectionQuotas {
             }
             total.incrementAndGet();
             connectionCount.incrementAndGet();
+            var place = new AddressPlace(address);
+            var inputEnded = new CompletableFuture<Void>();
+            var _ = inputEnded.thenRun(place::onInputEnded);
+            client.attr(INPUT_ENDED).set(inputEnded);
             client.closeFuture()
                     .addListener(_ -> {
                         var finished = client.attr(CONNECTION_FINISHED).get();
                         if (finished == null) {
-                            release(address); // It closed before it was initialized.
+                            release(place); // It closed before it was initialized.
                         } else {
-                            var _ = finished.thenRun(() -> release(address));
+                            var _ = finished.thenRun(() -> release(place));
                         }
                     });
             listenerQuotas.forEach(ListenerQuota::updateAccepting);
             return true;
         }
 
-        private void release(InetAddress address) {
-            if (address != null) {
-                byAddress.computeIfPresent(address, (_, count) -> count > 1 ? count - 1 : null);
-            }
+        private void release(AddressPlace place) {
+            place.release();
             total.decrementAndGet();
             connectionCount.decrementAndGet();
             listenerQuotas.forEach(ListenerQuota::updateAccepting);
@@ -187,14 +199,55 @@ final class ConnectionQuotas {
         return quota;
     }
 
-    private boolean tryAcquireForAddress(InetAddress address) {
+    /// Where one connection is counted for its address.
+    private final class AddressPlace {
+        /// Null after the release, and for a channel without an IP address.
+        private @Nullable InetAddress address;
+
+        private Map<InetAddress, Integer> counts = byAddress;
+
+        AddressPlace(@Nullable InetAddress address) {
+            this.address = address;
+        }
+
+        synchronized void onInputEnded() {
+            if (address != null && tryIncrement(endedByAddress, address, limitOf(address))) {
+                decrement(counts, address);
+                counts = endedByAddress;
+            }
+        }
+
+        synchronized void release() {
+            if (address != null) {
+                decrement(counts, address);
+                address = null;
+            }
+        }
+    }
+
+    private int limitOf(InetAddress address) {
         var resolved = current;
-        int max = resolved.overrides().getOrDefault(address, resolved.limits().perIp());
-        int count = byAddress.merge(address, 1, Integer::sum);
-        if (count <= max) {
+        return resolved.overrides().getOrDefault(address, resolved.limits().perIp());
+    }
+
+    private static boolean tryIncrement(
+            Map<InetAddress, Integer> counts, InetAddress address, int max) {
+        if (counts.merge(address, 1, Integer::sum) <= max) {
             return true;
         }
-        byAddress.computeIfPresent(address, (_, n) -> n > 1 ? n - 1 : null);
+        decrement(counts, address);
+        return false;
+    }
+
+    private static void decrement(Map<InetAddress, Integer> counts, InetAddress address) {
+        counts.computeIfPresent(address, (_, count) -> count > 1 ? count - 1 : null);
+    }
+
+    private boolean tryAcquireForAddress(InetAddress address) {
+        int max = limitOf(address);
+        if (tryIncrement(byAddress, address, max)) {
+            return true;
+        }
         RepetitionLimiter.atWarn(
                         LOGGER, "rejected a connection: too many connections from its IP address")
                 .addKeyValue("address", address.getHostAddress())

@@ -240,6 +240,7 @@ final class RequestPipeline {
         }
         if (InFlightRequest.waitsForOtherClients(inFlight.context.apiKey())) {
             large.release(inFlight); // The other members may need the memory to join.
+            future = untilInputEnds(future);
         }
         if (future.isDone()) {
             var _ =
@@ -251,6 +252,17 @@ final class RequestPipeline {
                     future.whenComplete((response, failure) ->
                             completeOnEventLoop(inFlight, response, failure));
         }
+    }
+
+    /// A rebalance can take minutes, for which a client that has left must not keep its connection.
+    /// The request keeps its effect on the group.
+    private CompletableFuture<ApiMessage> untilInputEnds(CompletableFuture<ApiMessage> response) {
+        var wait = response.copy();
+        var deregister =
+                connection.onEnd(() ->
+                        wait.completeExceptionally(Errors.COORDINATOR_NOT_AVAILABLE.exception()));
+        var _ = wait.whenComplete((_, _) -> deregister.run());
+        return wait;
     }
 
     /// Calls the handler. Anything that it throws fails only this request.

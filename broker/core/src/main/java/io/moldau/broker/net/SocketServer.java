@@ -284,6 +284,8 @@ public final class SocketServer implements AutoCloseable {
                 channel.attr(ConnectionQuotas.CONNECTION_FINISHED).set(handler.finished());
                 handler.finished().thenRun(() -> onFinished(channel, handler));
                 channel.pipeline().addLast(handler);
+                var inputEnded = channel.attr(ConnectionQuotas.INPUT_ENDED).get();
+                handler.onInputEnded(() -> inputEnded.complete(null));
                 security.tls()
                         .ifPresent(tls -> TlsSetup.begin(channel, tls, handler, handshakeExecutor));
             }

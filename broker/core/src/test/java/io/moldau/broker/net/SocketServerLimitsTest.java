@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -25,7 +26,10 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Tests the memory limit, the idle timeout and the connection limits.
 final class SocketServerLimitsTest {
@@ -311,6 +315,66 @@ final class SocketServerLimitsTest {
             // then
             assertThat(rejected).isTrue();
             assertThat(broker.client().send(metadata(2)).receiveCorrelationId()).isEqualTo(2);
+        }
+    }
+
+    private static SocketServerFixture withPerIpLimit(
+            int limit, ApiKeys delayed, CompletableFuture<ApiMessage> response) {
+        return SocketServerFixture.start(
+                config -> withConnections(config, Integer.MAX_VALUE, limit, Map.of()),
+                StubRequestHandler.immediate(ApiKeys.METADATA),
+                new StubRequestHandler<>(delayed, (_, _) -> response));
+    }
+
+    /// Sends a request that is delayed, and another one behind it.
+    private static void leaveDuring(ApiKeys api, SocketServerFixture broker) {
+        var client = servedClient(broker);
+        var request = Frames.frame(api, api.latestVersion(), 2, api.messageType.newRequest());
+        client.send(Frames.concat(request, metadata(3))).close();
+    }
+
+    /// Retries, because the node may accept a connection before it sees the end of another one.
+    private static RawFrameClient servedClient(SocketServerFixture broker) {
+        return await().pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            var client = broker.client();
+                            client.send(metadata(1)).receiveCorrelationId();
+                            return client;
+                        },
+                        Objects::nonNull);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JOIN_GROUP", "SYNC_GROUP"})
+    void clientsThatLeaveDuringARebalanceKeepNoConnection(ApiKeys api) {
+        var rebalance = new CompletableFuture<ApiMessage>();
+        try (var broker = withPerIpLimit(2, api, rebalance)) {
+            for (int i = 0; i < 6; i++) {
+                leaveDuring(api, broker);
+            }
+
+            await().until(() -> broker.server.connectionCount() == 0);
+            assertThat(rebalance).isNotDone();
+        }
+    }
+
+    @Test
+    void clientsThatLeaveDuringARequestGiveUpTheirPlacesUpToTheLimit() {
+        var deletion = new CompletableFuture<ApiMessage>();
+        try (var broker = withPerIpLimit(2, ApiKeys.DELETE_RECORDS, deletion)) {
+            for (int i = 0; i < 4; i++) {
+                leaveDuring(ApiKeys.DELETE_RECORDS, broker);
+            }
+            assertThat(broker.client().isClosedByBroker()).isTrue();
+
+            deletion.complete(ApiKeys.DELETE_RECORDS.messageType.newResponse());
+            await().until(() -> broker.server.connectionCount() == 0);
+
+            servedClient(broker);
+            servedClient(broker);
+            assertThat(broker.client().isClosedByBroker()).isTrue();
         }
     }
 }

@@ -131,7 +131,7 @@ public final class NetworkSettings {
                             "max.connections.per.ip",
                             Integer.MAX_VALUE,
                             "The maximum number of concurrent connections from one IP"
-                                    + " address. With 0, only the addresses in"
+                                    + " address. Up to as many more can finish the requests of clients that have left. With 0, only the addresses in"
                                     + " max.connections.per.ip.overrides can connect.")
                     .withValidator(Range.atLeast(0))
                     .clusterWide();
