@@ -37,12 +37,15 @@ public final class ReplicationDefaults {
 
     /// Counts the brokers that are not being drained, whether or not they are running, so that an
     /// outage lowers nothing.
-    private static int factor(ClusterImage image) {
-        long brokers =
+    public static int brokerCount(ClusterImage image) {
+        return Math.toIntExact(
                 image.brokers().stream()
                         .filter(node -> !image.balancer().isDraining(node.id()))
-                        .count();
-        return awaitsInitialBrokers(image) ? REPLICAS : Math.clamp(brokers, 1, REPLICAS);
+                        .count());
+    }
+
+    private static int factor(ClusterImage image) {
+        return awaitsInitialBrokers(image) ? REPLICAS : Math.clamp(brokerCount(image), 1, REPLICAS);
     }
 
     /// A new cluster reaches its final level when all of its members have registered. If some are

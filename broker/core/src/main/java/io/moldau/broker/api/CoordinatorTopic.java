@@ -1,6 +1,7 @@
 package io.moldau.broker.api;
 
 import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.ReplicationDefaults;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.metadata.Outcome;
 import java.util.List;
@@ -60,8 +61,8 @@ public final class CoordinatorTopic {
     }
 
     /// Creates the topic if it does not exist, and waits until all nodes have applied it. The
-    /// replication factor is capped at the number of live nodes; otherwise no group could start on
-    /// a small cluster.
+    /// replication factor is capped at the number of brokers, running or not; otherwise no group
+    /// could start on a small cluster.
     public CompletableFuture<Errors> ensureExists() {
         var image = metadata.image();
         if (image.topic(name) != null) {
@@ -70,8 +71,6 @@ public final class CoordinatorTopic {
         if (!metadata.hasLeader()) {
             return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
         }
-        int liveNodes =
-                Math.toIntExact(image.brokers().stream().filter(node -> !node.fenced()).count());
         var broker = settings.get();
         int replicationFactor =
                 broker.getShort(SettingTable.require(settingsPrefix + "replication.factor"));
@@ -80,7 +79,11 @@ public final class CoordinatorTopic {
                 TopicCommands.create(
                         name,
                         broker.getInt(SettingTable.require(settingsPrefix + "num.partitions")),
-                        (short) Math.max(1, Math.min(replicationFactor, liveNodes)),
+                        (short)
+                                Math.clamp(
+                                        ReplicationDefaults.brokerCount(image),
+                                        1,
+                                        replicationFactor),
                         List.of(),
                         Map.of(
                                 TopicConfig.CLEANUP_POLICY_CONFIG,

@@ -134,6 +134,22 @@ class GroupHandlersTest {
     }
 
     @Test
+    void theOffsetsTopicGetsAllReplicasWhileNodesRestart() {
+        var three = new InMemoryMetadataStore().withNode(2).withNode(3);
+        three.fence(2);
+        three.fence(3);
+
+        var error = HandlerFixture.offsetsTopic(metadata(three), 3).ensureExists().join();
+
+        assertThat(error).isEqualTo(Errors.NONE);
+        assertThat(three.image().topic("__consumer_offsets").partitions())
+                .allSatisfy(partition -> {
+                    assertThat(partition.replicas()).containsExactlyInAnyOrder(1, 2, 3);
+                    assertThat(partition.leader()).isEqualTo(1);
+                });
+    }
+
+    @Test
     void findCoordinatorIsRetriableWhileTheQuorumHasNoMajority() {
         // given
         var fixture = new HandlerFixture();
