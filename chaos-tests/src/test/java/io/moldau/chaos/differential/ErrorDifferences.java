@@ -137,7 +137,7 @@ final class ErrorDifferences {
                                 "PRODUCER_FENCED")
                         .when(OtherErrors::includeActual)
                         .inCase(
-                                "The transaction's state does not allow the request, and the epoch is not the current one.")
+                                "The transaction's state does not allow the request, the epoch is not the current one, and no EndTxn v5 of the producer has ended it.")
                         .rule(
                                 "AlterUserScramCredentials",
                                 "mechanism=[09]",

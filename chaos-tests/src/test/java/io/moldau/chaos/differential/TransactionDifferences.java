@@ -48,6 +48,12 @@ final class TransactionDifferences {
                                 "NONE")
                         .when(fact("(ended epoch)")),
                 safer(
+                                "A commit of a transaction that has timed out gets PRODUCER_FENCED, from which Kafka Streams recovers. Kafka 4.4 returns INVALID_TXN_STATE (KAFKA-20785). A commit after the producer's own abort gets INVALID_TXN_STATE from both, unless Moldau's coordinator has changed in between.")
+                        .withoutRule("EndTxn"),
+                safer(
+                                "The first commit of an empty transaction in version 5 gets the retriable CONCURRENT_TRANSACTIONS, because the Java producer can send it ahead of its batches. Kafka returns INVALID_TXN_STATE, which is fatal; Moldau does so from the second attempt.")
+                        .withoutRule("EndTxn"),
+                safer(
                                 "Request versions that do not define TRANSACTION_ABORTABLE get INVALID_TXN_STATE. Kafka sometimes returns TRANSACTION_ABORTABLE in these versions too.")
                         .rule(
                                 "Produce",

@@ -44,6 +44,9 @@ final class TransactionTracker {
     /// The epoch of each id whose last transaction ended without an epoch bump.
     private final Map<String, Integer> version1EndEpochs = new HashMap<>();
 
+    /// The epoch in which the producer of each id has last ended a transaction with an epoch bump.
+    private final Map<String, Short> version2EndEpochs = new HashMap<>();
+
     private boolean mayBeEnding;
 
     /// Whether the current request is an InitProducerId with an epoch that found an open
@@ -84,10 +87,13 @@ final class TransactionTracker {
                 && transaction.producerEpoch() == end.producerEpoch() + 1;
     }
 
-    /// Returns true if this is an EndTxn with another epoch than the producer's current one.
+    /// Returns true if this is an EndTxn with another epoch than the producer's current one, unless
+    /// the producer itself has ended that epoch.
     boolean endsInOtherEpoch(ApiMessage request) {
         return request instanceof EndTxnRequestData end
                 && timeoutsMs.containsKey(end.transactionalId())
+                && !Objects.equals(
+                        version2EndEpochs.get(end.transactionalId()), end.producerEpoch())
                 && describe(end.transactionalId()).producerEpoch() != end.producerEpoch();
     }
 
@@ -97,6 +103,7 @@ final class TransactionTracker {
                 version1EndEpochs.put(end.transactionalId(), (int) end.producerEpoch());
             } else {
                 version1EndEpochs.remove(end.transactionalId());
+                version2EndEpochs.put(end.transactionalId(), end.producerEpoch());
             }
         }
         if (request instanceof InitProducerIdRequestData init && init.transactionalId() != null) {

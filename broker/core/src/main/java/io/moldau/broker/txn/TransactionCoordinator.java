@@ -20,7 +20,6 @@ import io.moldau.metadata.PartitionId;
 import io.moldau.metadata.ProducerEpoch;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.TransactionImage;
-import io.moldau.metadata.TransactionImage.LastOperation;
 import io.moldau.metadata.TransactionImage.OperationType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -396,13 +395,8 @@ public final class TransactionCoordinator implements ImageListener {
                         == (isCommit ? OperationType.COMMITTED : OperationType.ABORTED);
     }
 
-    /// Returns true if the last request of the transactional ID was a commit by `producer`.
-    public boolean wasLastCommittedBy(String transactionalId, ProducerEpoch producer) {
-        var current = metadata.image().transactions().get(transactionalId);
-        return current != null
-                && current.open() == null
-                && new LastOperation(producer, OperationType.COMMITTED)
-                        .equals(current.lastOperation());
+    public @Nullable TransactionImage stateOf(String transactionalId) {
+        return metadata.image().transactions().get(transactionalId);
     }
 
     /// Completes with true once all markers are written, or with false after [#MARKER_WAIT_MS_MAX].

@@ -3,6 +3,7 @@ package io.moldau.broker.api.txn;
 import io.moldau.broker.api.RequestContext;
 import io.moldau.broker.api.RequestHandler;
 import io.moldau.broker.txn.PrematureCommitDetector;
+import io.moldau.broker.txn.StaleEndErrors;
 import io.moldau.broker.txn.TransactionCoordinator;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.ProducerEpoch;
@@ -23,6 +24,7 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
 
     private final TransactionCoordinator transactions;
     private final PrematureCommitDetector prematureCommits = new PrematureCommitDetector();
+    private final StaleEndErrors staleEnds = new StaleEndErrors();
 
     public EndTxnHandler(TransactionCoordinator transactions) {
         this.transactions = transactions;
@@ -43,9 +45,13 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
                 .thenApply(outcome -> {
                     var response = new EndTxnResponseData();
                     return switch (outcome) {
-                        case Outcome.ProducerEpochAssigned(var producer) when bumpsEpoch ->
-                                response.setProducerId(producer.producerId())
-                                        .setProducerEpoch(producer.epoch());
+                        case Outcome.ProducerEpochAssigned(var producer) when bumpsEpoch -> {
+                            if (!request.committed()) {
+                                staleEnds.onAbortedBy(sender);
+                            }
+                            yield response.setProducerId(producer.producerId())
+                                    .setProducerEpoch(producer.epoch());
+                        }
                         case Outcome.Accepted _ -> response;
                         // Without an epoch bump, this is a retry even if the first request had one.
                         case Outcome.Rejected(var error, _)
@@ -61,20 +67,23 @@ public final class EndTxnHandler implements RequestHandler<EndTxnRequestData, En
                                         && bumpsEpoch
                                         && prematureCommits.isFirstAttempt(sender) ->
                                 response.setErrorCode(Errors.CONCURRENT_TRANSACTIONS.code());
-                        // The producer's own commit has changed the epoch; nobody has fenced it.
-                        case Outcome.Rejected(var error, _)
-                                when error == Errors.PRODUCER_FENCED
-                                        && bumpsEpoch
-                                        && !request.committed()
-                                        && transactions.wasLastCommittedBy(
-                                                request.transactionalId(), sender) ->
-                                response.setErrorCode(Errors.INVALID_TXN_STATE.code());
+                        case Outcome.Rejected(var error, _) when bumpsEpoch && isStale(error) -> {
+                            var current = transactions.stateOf(request.transactionalId());
+                            yield response.setErrorCode(
+                                    staleEnds
+                                            .errorFor(error, sender, request.committed(), current)
+                                            .code());
+                        }
                         case Outcome.Rejected(var error, _) ->
                                 response.setErrorCode(
                                         TransactionErrors.forVersion(FENCED_VERSION, context, error)
                                                 .code());
                     };
                 });
+    }
+
+    private static boolean isStale(Errors error) {
+        return error == Errors.PRODUCER_FENCED || error == Errors.INVALID_PRODUCER_ID_MAPPING;
     }
 
     @Override

@@ -26,7 +26,9 @@ import io.moldau.log.AppendMode;
 import io.moldau.log.PartitionLog;
 import io.moldau.metadata.MetadataCommand.CreateTopic;
 import io.moldau.metadata.MetadataCommand.DeleteTopic;
+import io.moldau.metadata.MetadataCommand.InitProducerId;
 import io.moldau.metadata.ProducerEpoch;
+import io.moldau.metadata.Role;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,6 +69,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests transactions from the first request to the last, through the request handlers only.
 class TransactionHandlersTest {
@@ -356,6 +360,69 @@ class TransactionHandlersTest {
         assertThat(error(end(5, producer, false).errorCode())).isEqualTo(Errors.INVALID_TXN_STATE);
         begin();
         assertThat(error(end(5, producer, false).errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
+    }
+
+    /// The table of Kafka's coordinator for transaction version 2. The first commit of an empty
+    /// transaction is retriable, and a timeout fences the producer; see
+    /// docs/reference/differences.md.
+    @ParameterizedTest
+    @CsvSource({
+        // The state; an abort in the previous and in the current epoch; a commit in both.
+        "initialized, PRODUCER_FENCED, NONE, PRODUCER_FENCED, CONCURRENT_TRANSACTIONS",
+        "ongoing, PRODUCER_FENCED, NONE, PRODUCER_FENCED, NONE",
+        "aborted, NONE, NONE, INVALID_TXN_STATE, CONCURRENT_TRANSACTIONS",
+        "committed, INVALID_TXN_STATE, NONE, NONE, CONCURRENT_TRANSACTIONS",
+        "timed out, NONE, NONE, PRODUCER_FENCED, CONCURRENT_TRANSACTIONS"
+    })
+    void endTxnFollowsTheStateAndTheEpoch(
+            String state, Errors oldAbort, Errors abort, Errors oldCommit, Errors commit) {
+        assertThat(endIn(state, 1, false)).isEqualTo(oldAbort);
+        assertThat(endIn(state, 0, false)).isEqualTo(abort);
+        assertThat(endIn(state, 1, true)).isEqualTo(oldCommit);
+        assertThat(endIn(state, 0, true)).isEqualTo(commit);
+        for (int epochsBehind : List.of(2, -1)) {
+            assertThat(endIn(state, epochsBehind, false)).isEqualTo(Errors.PRODUCER_FENCED);
+            assertThat(endIn(state, epochsBehind, true)).isEqualTo(Errors.PRODUCER_FENCED);
+        }
+    }
+
+    private Errors endIn(String state, int epochsBehind, boolean isCommit) {
+        var producer = begin();
+        if (!state.equals("initialized")) {
+            send(IMPLICIT_ADD, producer, 0);
+        }
+        switch (state) {
+            case "initialized" -> begin();
+            case "timed out" ->
+                    fixture.transactions
+                            .abort(
+                                    Role.TransactionCoordinator.of(ID, fixture.store.image()),
+                                    fixture.transactions.stateOf(ID))
+                            .join();
+            default -> end(5, producer, state.equals("committed"));
+        }
+        var current = fixture.transactions.stateOf(ID).producer();
+        if (state.equals("ongoing")) {
+            send(IMPLICIT_ADD, current, 0);
+        }
+        var sender =
+                new ProducerEpoch(current.producerId(), (short) (current.epoch() - epochsBehind));
+        return error(end(5, sender, isCommit).errorCode());
+    }
+
+    @Test
+    void theLastEpochOfAProducerIdGetsTheErrorsOfAnyPreviousEpoch() {
+        var last = begin();
+        while (!last.isExhausted()) {
+            fixture.store.apply(new InitProducerId(ID, 60_000, last, 0));
+            last = last.next();
+        }
+        var next = end(5, last, false);
+
+        assertThat(next.producerId()).isNotEqualTo(last.producerId());
+        assertThat(error(end(5, last, true).errorCode())).isEqualTo(Errors.INVALID_TXN_STATE);
+        send(IMPLICIT_ADD, new ProducerEpoch(next.producerId(), next.producerEpoch()), 0);
+        assertThat(error(end(5, last, true).errorCode())).isEqualTo(Errors.PRODUCER_FENCED);
     }
 
     @Test
