@@ -38,8 +38,12 @@ declare namespace Api {
       response: BrokerSettingPage;
     };
     "PATCH /cluster/configs": {
-      request: { node?: number | null; set?: Record<string, string>; reset?: Array<string>; };
+      request: { node?: number | null; set?: Record<string, string>; reset?: Array<string>; deleteRecords?: boolean; };
       response: Empty;
+    };
+    "GET /cluster/configs/preview": {
+      request: { node?: number | null; changes: string; };
+      response: SettingsPreview;
     };
     "GET /moves": {
       request: { search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
@@ -90,11 +94,11 @@ declare namespace Api {
       response: TopicSummary;
     };
     "DELETE /topics/{topic}": {
-      request: { topic: string; };
+      request: { topic: string; topicId?: string | null; };
       response: Empty;
     };
     "POST /topics/{topic}/trim": {
-      request: { topic: string; before: "offset" | "time" | "end"; offset?: string | null; timestampMs?: number | null; partition?: number | null; execute?: boolean; };
+      request: { topic: string; before: "offset" | "time" | "end"; offset?: string | null; timestampMs?: number | null; partition?: number | null; execute?: boolean; topicId?: string | null; previewed?: Array<{ partition: number; startOffset: string; newStartOffset: string; endOffset: string; }>; };
       response: Trim;
     };
     "GET /trash": {
@@ -118,7 +122,7 @@ declare namespace Api {
       response: TopicPartitionStatePage;
     };
     "POST /topics/{topic}/partitions": {
-      request: { topic: string; count: number; };
+      request: { topic: string; count: number; topicId?: string | null; };
       response: Empty;
     };
     "GET /topics/{topic}/configs": {
@@ -126,8 +130,12 @@ declare namespace Api {
       response: TopicConfigPage;
     };
     "PATCH /topics/{topic}/configs": {
-      request: { topic: string; set?: Record<string, string>; reset?: Array<string>; };
+      request: { topic: string; set?: Record<string, string>; reset?: Array<string>; topicId?: string | null; deleteRecords?: boolean; };
       response: Empty;
+    };
+    "GET /topics/{topic}/configs/preview": {
+      request: { topic: string; topicId?: string | null; changes: string; };
+      response: SettingsPreview;
     };
     "GET /topics/{topic}/producers": {
       request: { topic: string; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
@@ -165,8 +173,12 @@ declare namespace Api {
       request: { topic: string; };
       response: DiscardedRecords;
     };
+    "POST /topics/{topic}/idempotence-token": {
+      request: { topic: string; };
+      response: Idempotence;
+    };
     "POST /topics/{topic}/records": {
-      request: { topic: string; partition?: number | null; key?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; headers?: Array<{ key: string; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; }>; };
+      request: { topic: string; partition?: number | null; key?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; headers?: Array<{ key: string; value?: { text?: string | null; base64?: string | null; encoding?: { format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema"; schemaId?: number | null; subject?: string | null; messageType?: string | null; originalBase64?: string | null; } | null; } | null; }>; topicId?: string | null; idempotenceToken?: string | null; };
       response: Produced;
     };
     "GET /topics/{topic}/resend": {
@@ -174,7 +186,7 @@ declare namespace Api {
       response: ResendPlan;
     };
     "POST /topics/{topic}/resend": {
-      request: { topic: string; partition: number; offset: string; toTopic?: string | null; toPartition?: number | null; verbatim?: boolean; };
+      request: { topic: string; partition: number; offset: string; toTopic?: string | null; toPartition?: number | null; verbatim?: boolean; topicId?: string | null; idempotenceToken?: string | null; };
       response: Produced;
     };
     "GET /groups": {
@@ -186,7 +198,7 @@ declare namespace Api {
       response: GroupDetail;
     };
     "DELETE /groups/{group}": {
-      request: { group: string; };
+      request: { group: string; offsetsDigest?: string | null; };
       response: Empty;
     };
     "GET /groups/{group}/offsets": {
@@ -206,7 +218,7 @@ declare namespace Api {
       response: OffsetSnapshotPage;
     };
     "POST /groups/{group}/offset-reset": {
-      request: { group: string; to: "earliest" | "latest" | "offset" | "shift" | "time" | "history"; offset?: string | null; timestampMs?: number | null; topic?: string | null; partitions?: Array<number>; execute?: boolean; };
+      request: { group: string; to: "earliest" | "latest" | "offset" | "shift" | "time" | "history"; offset?: string | null; timestampMs?: number | null; topic?: string | null; partitions?: Array<number>; execute?: boolean; previewed?: Array<{ topic: string; partition: number; before?: string | null; after: string; endOffset: string; topicId: string; }>; };
       response: OffsetReset;
     };
     "GET /groups/{group}/dead-letters": {
@@ -214,7 +226,7 @@ declare namespace Api {
       response: DeadLetterList;
     };
     "POST /groups/{group}/redrive": {
-      request: { group: string; cursor?: string | null; };
+      request: { group: string; cursor?: string | null; topicId?: string | null; };
       response: RedriveStep;
     };
     "GET /transactions": {
@@ -222,7 +234,7 @@ declare namespace Api {
       response: TransactionPage;
     };
     "DELETE /transactions/{transactionalId}": {
-      request: { transactionalId: string; };
+      request: { transactionalId: string; startedAtMs?: number | null; };
       response: Empty;
     };
     "GET /users": {
@@ -416,6 +428,7 @@ declare namespace Api {
     pendingOffsets: string;
     letters: Array<DeadLetterEntry>;
     cursor: string | null;
+    topicId: string | null;
   }
   interface DecodedData {
     format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema";
@@ -477,6 +490,7 @@ declare namespace Api {
     members: Array<GroupMember>;
     expiringOffsets: number;
     offsetsExpireInMs: number | null;
+    offsetsDigest: string | null;
   }
   interface GroupMember {
     memberId: string;
@@ -516,6 +530,9 @@ declare namespace Api {
     items: Array<GroupSummary>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
+  }
+  interface Idempotence {
+    token: string;
   }
   interface InvalidProducer {
     node: number;
@@ -639,6 +656,7 @@ declare namespace Api {
     before: string | null;
     after: string;
     endOffset: string;
+    topicId: string;
   }
   interface OffsetReset {
     executed: boolean;
@@ -849,6 +867,12 @@ declare namespace Api {
     principal: string | null;
     csrfToken: string | null;
     expiresAtMs: number | null;
+  }
+  interface SettingsPreview {
+    topicId: string | null;
+    values: Record<string, string>;
+    effects: Array<string>;
+    deletions: Array<string>;
   }
   interface ShareProgress {
     acquired: number;

@@ -176,7 +176,9 @@ step("records are produced, resent and tailed", async () => {
   await press("Live");
   await shows("Waiting for records");
   await press("Produce");
-  await fill({ Key: "k 1", Value: '{"n":1}', Headers: "trace=abc" });
+  await fill({ Key: "k 1", Value: '{"n":1}' });
+  await press("Add a header", dialog);
+  await fill({ "Header 1": "trace", "Value of header 1": "abc" });
   await inspect("produce");
   await submit(
     "Produce",

@@ -82,7 +82,7 @@ class ReleasedStoreIT {
             until(() -> level(admin) == FeatureLevel.NEWEST);
             upload(broker, 25, 30);
             assertRecords(broker, "archive", 7, 30);
-            run(broker, "configs set topic archive retention.bytes=1");
+            run(broker, "configs set topic archive retention.bytes=1 --yes");
             until(() -> offset(admin, OffsetSpec.earliest()) >= 25);
             run(broker, "configs set topic archive retention.bytes=-1");
             upload(broker, 30, 35);

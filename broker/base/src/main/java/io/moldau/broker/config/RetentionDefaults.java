@@ -1,7 +1,6 @@
 package io.moldau.broker.config;
 
 import io.moldau.broker.config.definition.SettingTable;
-import io.moldau.log.LogConfig;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeReports;
 import java.util.HashMap;
@@ -137,22 +136,11 @@ public final class RetentionDefaults {
                         image.trash().all().stream()
                                 .map(topic -> Map.entry(topic.name(), topic.configs())))
                 .filter(topic ->
-                        removesEarlier(
-                                after.topic(topic.getValue()), before.topic(topic.getValue())))
+                        !RetentionChange.retention(after, topic.getValue())
+                                .lossesSince(RetentionChange.retention(before, topic.getValue()))
+                                .isEmpty())
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toCollection(HashSet::new));
-    }
-
-    private static boolean removesEarlier(LogConfig config, LogConfig other) {
-        return limit(config, config.retentionMs()) < limit(other, other.retentionMs())
-                || limit(config, config.retentionBytes()) < limit(other, other.retentionBytes())
-                || (config.compacts()
-                        && (config.deleteRetentionMs() < other.deleteRetentionMs()
-                                || config.minCompactionLagMs() < other.minCompactionLagMs()));
-    }
-
-    private static long limit(LogConfig config, long value) {
-        return config.deletes() && value >= 0 ? value : Long.MAX_VALUE;
     }
 
     private static BrokerConfig configOf(

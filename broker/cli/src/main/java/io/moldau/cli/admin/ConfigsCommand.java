@@ -1,12 +1,12 @@
 package io.moldau.cli.admin;
 
-import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.AlterConfigOps;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflineNodes;
+import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class ConfigsCommand extends CommandGroup {
     /// A command that operates on the settings of one resource.
-    abstract static class ResourceCommand extends AdminCommand {
+    abstract static class ResourceCommand extends DiagnosticsCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "KIND",
@@ -69,11 +68,24 @@ public final class ConfigsCommand extends CommandGroup {
         final boolean isAllBrokers() {
             return kind.equals("brokers");
         }
+    }
 
-        final void alter(Admin admin, Collection<AlterConfigOp> changes) throws Exception {
+    /// A command that changes settings.
+    abstract static class ChangeCommand extends ResourceCommand {
+        @Option(
+                names = {"-y", "--yes"},
+                description = SettingsLoss.YES_HELP)
+        private boolean yes;
+
+        final void alter(Admin admin, Map<String, String> set, List<String> reset)
+                throws Exception {
             OfflineNodes.requireOnline(admin, resource());
             try {
-                admin.incrementalAlterConfigs(Map.of(resource(), changes)).all().get();
+                new SettingsLoss(admin, diagnostics(admin))
+                        .confirm(session(), yes, resource(), set, reset);
+                admin.incrementalAlterConfigs(Map.of(resource(), AlterConfigOps.of(set, reset)))
+                        .all()
+                        .get();
             } catch (ExecutionException failure) {
                 throw CliErrors.forTopic(name(), failure);
             }
@@ -145,7 +157,7 @@ public final class ConfigsCommand extends CommandGroup {
                 "moldau configs set topic orders retention.ms=7d retention.bytes=10GiB",
                 "moldau configs set brokers log.retention.ms=86400000"
             })
-    static final class SetConfigs extends ResourceCommand {
+    static final class SetConfigs extends ChangeCommand {
         @Parameters(
                 index = "1..*",
                 arity = "1..*",
@@ -173,7 +185,7 @@ public final class ConfigsCommand extends CommandGroup {
                         "Specify at least one setting, such as retention.ms=60000.");
             }
             var resource = resource();
-            alter(admin, AlterConfigOps.of(withPlainNumbers(settings), List.of()));
+            alter(admin, withPlainNumbers(settings), List.of());
             if (resource.type() == ConfigResource.Type.BROKER) {
                 UnknownBrokerSettings.warnings(admin, resource.name(), settings.keySet())
                         .forEach(warning -> printNotice("moldau: " + warning));
@@ -184,7 +196,7 @@ public final class ConfigsCommand extends CommandGroup {
     @Command(
             name = "delete",
             description = "Delete dynamic settings, so that the inherited or default values apply.")
-    static final class DeleteConfigs extends ResourceCommand {
+    static final class DeleteConfigs extends ChangeCommand {
         @Parameters(
                 index = "1..*",
                 arity = "1..*",
@@ -204,7 +216,7 @@ public final class ConfigsCommand extends CommandGroup {
                 throw CliException.usage(
                         "Specify at least one setting to delete, such as retention.ms.");
             }
-            alter(admin, AlterConfigOps.of(Map.of(), names));
+            alter(admin, Map.of(), names);
         }
     }
 }

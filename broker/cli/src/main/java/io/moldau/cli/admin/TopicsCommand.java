@@ -152,6 +152,7 @@ public final class TopicsCommand extends CommandGroup {
             var count = Optional.ofNullable(partitions);
             var factor = Optional.ofNullable(replicationFactor);
             var settings = withPlainNumbers(configs);
+            SettingsLoss.shortRetention(configs).ifPresent(this::printNotice);
             var topics =
                     names.stream().map(name -> new NewTopic(name, count, factor).configs(settings));
             var results =
@@ -302,7 +303,7 @@ public final class TopicsCommand extends CommandGroup {
             name = "alter",
             description =
                     "Add partitions to a topic, or change its replication factor or settings.")
-    static final class AlterTopic extends AdminCommand {
+    static final class AlterTopic extends DiagnosticsCommand {
         @Parameters(paramLabel = "TOPIC", description = "topic name")
         private String name;
 
@@ -333,6 +334,11 @@ public final class TopicsCommand extends CommandGroup {
         @Option(names = "--no-wait", description = "do not wait for the replication factor")
         private boolean noWait;
 
+        @Option(
+                names = {"-y", "--yes"},
+                description = SettingsLoss.YES_HELP)
+        private boolean yes;
+
         @Override
         protected void run(Admin admin) throws Exception {
             if (partitions == null
@@ -342,15 +348,18 @@ public final class TopicsCommand extends CommandGroup {
                 throw CliException.usage(
                         "Specify a change: --partitions N, --replication-factor N, --config KEY=VALUE or --delete-config KEY.");
             }
-            var changes = AlterConfigOps.of(withPlainNumbers(configs), deletions);
+            var settings = withPlainNumbers(configs);
+            var changes = AlterConfigOps.of(settings, deletions);
+            var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
             try {
+                new SettingsLoss(admin, diagnostics(admin))
+                        .confirm(session(), yes, resource, settings, deletions);
                 if (partitions != null) {
                     admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)))
                             .all()
                             .get();
                 }
                 if (!changes.isEmpty()) {
-                    var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
                     Map<ConfigResource, Collection<AlterConfigOp>> all = Map.of(resource, changes);
                     admin.incrementalAlterConfigs(all).all().get();
                 }

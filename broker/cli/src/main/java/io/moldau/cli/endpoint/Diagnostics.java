@@ -18,6 +18,9 @@ import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
+import io.moldau.broker.admin.model.SettingsModel.BrokerSettingsPreviewRequest;
+import io.moldau.broker.admin.model.SettingsModel.SettingsPreview;
+import io.moldau.broker.admin.model.SettingsModel.TopicSettingsPreviewRequest;
 import io.moldau.broker.admin.model.StrayModel.DiscardedRecords;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
@@ -48,6 +51,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 
 /// The state of a cluster that only its admin API has. Thread-safe.
 ///
@@ -243,6 +248,25 @@ public final class Diagnostics {
             throw CliException.failure(usage.unavailableNodes().getFirst().reason());
         }
         return usage.items();
+    }
+
+    /// Returns what a change of the settings of a topic, a node or the cluster deletes.
+    ///
+    /// @param topicId the topic must still have this id; null for any
+    public SettingsPreview previewSettings(
+            ConfigResource resource, @Nullable String topicId, String changes) throws Exception {
+        return orFail(() ->
+                resource.type() == ConfigResource.Type.TOPIC
+                        ? api.call(
+                                ApiRoutes.PREVIEW_TOPIC_CONFIGS,
+                                new TopicSettingsPreviewRequest(resource.name(), topicId, changes))
+                        : api.call(
+                                ApiRoutes.PREVIEW_BROKER_CONFIGS,
+                                new BrokerSettingsPreviewRequest(
+                                        resource.isDefault()
+                                                ? null
+                                                : Integer.valueOf(resource.name()),
+                                        changes)));
     }
 
     /// Returns the deleted topics that can be restored, newest first.

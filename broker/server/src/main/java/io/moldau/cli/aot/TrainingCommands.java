@@ -41,7 +41,7 @@ final class TrainingCommands {
                 List.of(
                         "topics list",
                         "topics describe training",
-                        "topics alter training --config retention.ms=3600000",
+                        "topics alter training --config retention.ms=3600000 --yes",
                         "configs describe topic training",
                         "groups list",
                         "groups describe readers",

@@ -33,7 +33,7 @@ final class TrainingLoad {
 
     static void run(String brokers) {
         new TrainingLoad(TrainingTopic.create(brokers, "load")).runClients();
-        TrainingCommands.run("topics alter load --config retention.ms=1 -b " + brokers);
+        TrainingCommands.run("topics alter load --config retention.ms=1 --yes -b " + brokers);
     }
 
     private void runClients() {

@@ -304,6 +304,19 @@ class BackupCommandsTest {
     }
 
     @Test
+    void lowerRetentionNeedsAConfirmationIfItDeletesABackup() throws Exception {
+        startWithRecords();
+        run("configs set brokers backup.retention.ms=1d backup.interval.ms=1s").assertSuccess();
+        until(() ->
+                get("/api/v1/cluster/configs/preview?changes=backup.retention.ms%3D7")
+                        .contains("up to"));
+
+        assertFails(
+                run("configs set brokers backup.retention.ms=7"),
+                "deletes scheduled backups older than 7 ms");
+    }
+
+    @Test
     void scheduleIsOverdueIfNoBrokerHasAStore() throws Exception {
         var settings = settings();
         settings.keySet().removeAll(List.of("remote.storage.url", "backup.key.file"));

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.Empty;
+import io.moldau.broker.admin.model.TopicModel.DeleteTopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.admin.route.ApiRoutes;
@@ -90,7 +91,7 @@ class SecretNamesTest {
             RegistryTestClient.of(nodes.node(1)).as("root").add(subject, "'int'", "");
         }
         commitOffsetThatExpiresSoon();
-        root.call(ApiRoutes.DELETE_TOPIC, new TopicRequest("secret-deleted"));
+        root.call(ApiRoutes.DELETE_TOPIC, new DeleteTopicRequest("secret-deleted", null));
         root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("secret-user", PASSWORD));
         nodes.api(1)
                 .withPassword("secret-user", PASSWORD)

@@ -142,7 +142,7 @@ class LateRedriveTest {
     void refusesIfCompactionHasRemovedTheBatch() {
         interrupt("compacted");
         produce("compacted", "a", "newer");
-        run("topics alter compacted -c cleanup.policy=compact -c segment.ms=1 -c min.cleanable.dirty.ratio=0 -c max.compaction.lag.ms=1")
+        run("topics alter compacted --yes -c cleanup.policy=compact -c segment.ms=1 -c min.cleanable.dirty.ratio=0 -c max.compaction.lag.ms=1")
                 .assertSuccess();
         await().atMost(TIMEOUT).until(() -> valuesOf("compacted", 2).equals(List.of("newer")));
 

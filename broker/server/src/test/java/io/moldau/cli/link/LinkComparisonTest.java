@@ -277,7 +277,7 @@ class LinkComparisonTest {
     @Test
     void tombstoneThatWasNotWrittenBackStopsTheReturn() throws Exception {
         source.run(
-                "configs set topic orders cleanup.policy=compact segment.ms=100 min.cleanable.dirty.ratio=0 delete.retention.ms=100");
+                "configs set topic orders --yes cleanup.policy=compact segment.ms=100 min.cleanable.dirty.ratio=0 delete.retention.ms=100");
         target.run(PROMOTE);
         target.produce("orders", (String) null);
         try (var producer = target.producer(Map.of())) {

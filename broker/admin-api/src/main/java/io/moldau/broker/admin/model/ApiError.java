@@ -38,6 +38,12 @@ public record ApiError(String code, String message) {
     /// Status 409: the node has already received a change with this request id.
     public static final String REPEATED_REQUEST = "REPEATED_REQUEST";
 
+    /// Status 409: the object is no longer the one that the request says its user has seen.
+    public static final String CHANGED_SINCE_SHOWN = "CHANGED_SINCE_SHOWN";
+
+    /// Status 409: a change of settings deletes stored records, and lacks `deleteRecords`.
+    public static final String DELETES_RECORDS = "DELETES_RECORDS";
+
     /// Status 409: a later redrive of the group has replaced this one.
     public static final String REDRIVE_CONFLICT = "REDRIVE_CONFLICT";
 

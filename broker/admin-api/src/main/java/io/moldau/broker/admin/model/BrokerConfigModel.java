@@ -31,8 +31,17 @@ public final class BrokerConfigModel {
 
     /// @param node null for the whole cluster
     /// @param reset the names of the dynamic values to remove
+    /// @param deleteRecords confirms a change that deletes stored records
     public record AlterBrokerSettingsRequest(
-            @Nullable Integer node, Map<String, String> set, List<String> reset) {
+            @Nullable Integer node,
+            Map<String, String> set,
+            List<String> reset,
+            boolean deleteRecords) {
+        public AlterBrokerSettingsRequest(
+                @Nullable Integer node, Map<String, String> set, List<String> reset) {
+            this(node, set, reset, false);
+        }
+
         @Override
         public String toString() {
             return "AlterBrokerSettingsRequest[node=%s, set=%s, reset=%s]"

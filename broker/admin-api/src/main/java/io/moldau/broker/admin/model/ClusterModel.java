@@ -294,7 +294,8 @@ public final class ClusterModel {
             int partitions,
             List<String> topics) {}
 
-    public record TransactionRequest(String transactionalId) {}
+    /// @param startedAtMs that of the [Transaction] that the user has seen; null for any open one
+    public record TransactionRequest(String transactionalId, @Nullable Long startedAtMs) {}
 
     /// A client whose records for one topic have failed schema validation on one node.
     ///

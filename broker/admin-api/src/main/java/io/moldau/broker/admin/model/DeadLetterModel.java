@@ -56,10 +56,16 @@ public final class DeadLetterModel {
             boolean exists,
             @Exact long pendingOffsets,
             List<DeadLetterEntry> letters,
-            @Nullable String cursor) {}
+            @Nullable String cursor,
+            @Nullable String topicId) {}
 
     /// @param cursor that of the previous step, from the same node; null to start a redrive
-    public record RedriveRequest(String group, @Nullable String cursor) {}
+    /// @param topicId that of the dead-letter topic that the user has seen
+    public record RedriveRequest(String group, @Nullable String cursor, @Nullable String topicId) {
+        public RedriveRequest(String group, @Nullable String cursor) {
+            this(group, cursor, null);
+        }
+    }
 
     /// What one request of a redrive has done.
     ///

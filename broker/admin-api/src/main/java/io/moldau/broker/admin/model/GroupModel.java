@@ -19,6 +19,9 @@ public final class GroupModel {
 
     public record GroupRequest(String group) {}
 
+    /// @param offsetsDigest that of the [GroupDetail] that the user has seen; null for any offsets
+    public record DeleteGroupRequest(String group, @Nullable String offsetsDigest) {}
+
     public record GroupListRequest(String group, PageQuery page) {}
 
     /// @param state `Unknown` if the coordinator is unavailable
@@ -47,13 +50,15 @@ public final class GroupModel {
     /// @param protocolType such as `consumer` or `connect`
     /// @param expiringOffsets the number of offsets that expire within a day
     /// @param offsetsExpireInMs the time until the first of them expires
+    /// @param offsetsDigest changes with the group's offsets
     public record GroupDetail(
             GroupSummary summary,
             @Nullable String protocolType,
             @Nullable String assignor,
             List<GroupMember> members,
             int expiringOffsets,
-            @Nullable Long offsetsExpireInMs) {}
+            @Nullable Long offsetsExpireInMs,
+            @Nullable String offsetsDigest) {}
 
     /// @param assignment for a streams group, the source partitions of the active tasks
     public record GroupMember(
@@ -157,6 +162,7 @@ public final class GroupModel {
     /// @param topic null for all partitions for which the group has offsets
     /// @param partitions empty for all partitions of `topic`
     /// @param execute false to preview the result
+    /// @param previewed the `changes` of a preview, to make exactly those, and only once
     public record ResetOffsetsRequest(
             String group,
             ResetTarget to,
@@ -164,7 +170,19 @@ public final class GroupModel {
             @Nullable Long timestampMs,
             @Nullable String topic,
             List<Integer> partitions,
-            boolean execute) {}
+            boolean execute,
+            List<OffsetChange> previewed) {
+        public ResetOffsetsRequest(
+                String group,
+                ResetTarget to,
+                @Nullable Long offset,
+                @Nullable Long timestampMs,
+                @Nullable String topic,
+                List<Integer> partitions,
+                boolean execute) {
+            this(group, to, offset, timestampMs, topic, partitions, execute, List.of());
+        }
+    }
 
     public record OffsetReset(boolean executed, List<OffsetChange> changes) {}
 
@@ -174,5 +192,6 @@ public final class GroupModel {
             int partition,
             @Exact @Nullable Long before,
             @Exact long after,
-            @Exact long endOffset) {}
+            @Exact long endOffset,
+            String topicId) {}
 }

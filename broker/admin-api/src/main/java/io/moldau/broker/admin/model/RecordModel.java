@@ -230,12 +230,28 @@ public final class RecordModel {
     public record NewHeader(String key, @Nullable NewData value) {}
 
     /// @param partition by default the one that a Java producer selects for the key
+    /// @param idempotenceToken from [Idempotence]; the requests with one token store one record
     public record ProduceRecordRequest(
             String topic,
             @Nullable Integer partition,
             @Nullable NewData key,
             @Nullable NewData value,
-            List<NewHeader> headers) {}
+            List<NewHeader> headers,
+            @Nullable String topicId,
+            @Nullable String idempotenceToken)
+            implements TopicAction {
+        public ProduceRecordRequest(
+                String topic,
+                @Nullable Integer partition,
+                @Nullable NewData key,
+                @Nullable NewData value,
+                List<NewHeader> headers) {
+            this(topic, partition, key, value, headers, null, null);
+        }
+    }
+
+    /// @param token lets a client repeat the produce or resend of one record to one topic
+    public record Idempotence(String token) {}
 
     /// Produces the key, value and headers of a stored record again. A share group's dead letter
     /// stands for the record that it refers to.
@@ -244,13 +260,27 @@ public final class RecordModel {
     /// @param toPartition by default the record's partition in its own topic, and otherwise the one
     ///   that a Java producer selects for the key
     /// @param verbatim whether to send a dead letter itself instead of its record
+    /// @param idempotenceToken from [Idempotence], for the topic that receives the record
     public record ResendRequest(
             String topic,
             int partition,
             @Exact long offset,
             @Nullable String toTopic,
             @Nullable Integer toPartition,
-            boolean verbatim) {
+            boolean verbatim,
+            @Nullable String topicId,
+            @Nullable String idempotenceToken)
+            implements TopicAction {
+        public ResendRequest(
+                String topic,
+                int partition,
+                long offset,
+                @Nullable String toTopic,
+                @Nullable Integer toPartition,
+                boolean verbatim) {
+            this(topic, partition, offset, toTopic, toPartition, verbatim, null, null);
+        }
+
         public ResendRequest(
                 String topic,
                 int partition,

@@ -14,6 +14,9 @@ public final class TopicModel {
 
     public record TopicRequest(String topic) {}
 
+    public record DeleteTopicRequest(String topic, @Nullable String topicId)
+            implements TopicAction {}
+
     public record TopicListRequest(String topic, PageQuery page) {}
 
     /// @param sizeBytes the size of one copy: the sum of the leaders' logs
@@ -87,8 +90,18 @@ public final class TopicModel {
     public record ConfigSynonym(String name, @Nullable String value, String source) {}
 
     /// @param reset the names of the overrides to remove
+    /// @param deleteRecords confirms a change that deletes stored records
     public record AlterTopicConfigsRequest(
-            String topic, Map<String, String> set, List<String> reset) {}
+            String topic,
+            Map<String, String> set,
+            List<String> reset,
+            @Nullable String topicId,
+            boolean deleteRecords)
+            implements TopicAction {
+        public AlterTopicConfigsRequest(String topic, Map<String, String> set, List<String> reset) {
+            this(topic, set, reset, null, false);
+        }
+    }
 
     /// @param partitions null for the cluster's default, as for `replicationFactor`
     public record CreateTopicRequest(
@@ -98,7 +111,8 @@ public final class TopicModel {
             Map<String, String> configs) {}
 
     /// @param count the new total number of partitions
-    public record CreatePartitionsRequest(String topic, int count) {}
+    public record CreatePartitionsRequest(String topic, int count, @Nullable String topicId)
+            implements TopicAction {}
 
     /// `TIME` is the first record at or after a time, and `END` is the high watermark.
     public enum TrimTarget {
@@ -113,13 +127,27 @@ public final class TopicModel {
     /// @param timestampMs required for `TIME`
     /// @param partition null for all partitions
     /// @param execute false to preview the result
+    /// @param previewed the `partitions` of a preview, to delete exactly those records
     public record TrimRequest(
             String topic,
             TrimTarget before,
             @Exact @Nullable Long offset,
             @Nullable Long timestampMs,
             @Nullable Integer partition,
-            boolean execute) {}
+            boolean execute,
+            @Nullable String topicId,
+            List<PartitionTrim> previewed)
+            implements TopicAction {
+        public TrimRequest(
+                String topic,
+                TrimTarget before,
+                @Nullable Long offset,
+                @Nullable Long timestampMs,
+                @Nullable Integer partition,
+                boolean execute) {
+            this(topic, before, offset, timestampMs, partition, execute, null, List.of());
+        }
+    }
 
     public record Trim(boolean executed, List<PartitionTrim> partitions) {}
 

@@ -8,9 +8,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -59,7 +61,7 @@ public record ResetPlan(
         var resolved =
                 LogPositions.resolve(
                         new ClusterRequests(cluster), partitions, target, group.offsets());
-        return of(group, resolved);
+        return of(cluster, group, resolved);
     }
 
     /// Returns to the offsets that the group had at a time. Omits the partitions that it had no
@@ -90,7 +92,7 @@ public record ResetPlan(
                         earlier.keySet(),
                         new OffsetTarget.Shift(0),
                         earlier);
-        return of(group, resolved);
+        return of(cluster, group, resolved);
     }
 
     static OffsetSnapshot snapshotAt(List<OffsetSnapshot> history, long atMs) {
@@ -107,7 +109,47 @@ public record ResetPlan(
                                                                 history.getFirst().atMs()))));
     }
 
-    private static ResetPlan of(Group group, LogPositions resolved) {
+    /// Returns the plan that a preview has shown, without the partitions that are already at their
+    /// new offset. Executing a preview again therefore changes nothing.
+    ///
+    /// @throws ApiException if a topic or an offset is no longer that of the preview, or a new
+    ///   offset is outside of its log
+    public static ResetPlan fromPreview(
+            ManagedCluster cluster, Group group, List<OffsetChange> previewed) {
+        var requests = new ClusterRequests(cluster);
+        var pending = new HashMap<TopicPartition, Long>();
+        var topics = new HashSet<List<String>>();
+        for (var change : previewed) {
+            if (topics.add(List.of(change.topic(), change.topicId()))) {
+                ShownTopic.require(cluster, change.topic(), change.topicId());
+            }
+            var partition = new TopicPartition(change.topic(), change.partition());
+            long current = group.offsets().getOrDefault(partition, -1L);
+            if (current == Objects.requireNonNullElse(change.before(), -1L)) {
+                pending.put(partition, change.after());
+            } else if (current != change.after()) {
+                throw ApiException.changedSinceShown(
+                        "The group's offset of %s has changed since the preview."
+                                .formatted(partition));
+            }
+        }
+        var resolved =
+                LogPositions.resolve(
+                        requests, pending.keySet(), new OffsetTarget.Shift(0), pending);
+        resolved.positions()
+                .forEach((partition, position) -> {
+                    if (!Objects.equals(pending.get(partition), position.offset())) {
+                        throw ApiException.changedSinceShown(
+                                "%s no longer has offset %s."
+                                        .formatted(partition, pending.get(partition)));
+                    }
+                });
+        return of(cluster, group, resolved);
+    }
+
+    private static ResetPlan of(ManagedCluster cluster, Group group, LogPositions resolved) {
+        var requests = new ClusterRequests(cluster);
+        var ids = new HashMap<String, String>();
         var changes = new ArrayList<OffsetChange>();
         resolved.positions()
                 .forEach((partition, position) -> {
@@ -118,7 +160,10 @@ public record ResetPlan(
                                     partition.partition(),
                                     before < 0 ? null : before,
                                     position.offset(),
-                                    position.end()));
+                                    position.end(),
+                                    ids.computeIfAbsent(
+                                            partition.topic(),
+                                            name -> requests.topic(name).id().toString())));
                 });
         return new ResetPlan(group, changes, resolved.offline());
     }

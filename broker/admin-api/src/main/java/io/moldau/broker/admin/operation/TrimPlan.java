@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -78,6 +79,17 @@ public record TrimPlan(
                                     position.end()));
                 });
         return new TrimPlan(topic, trims, resolved.offline());
+    }
+
+    /// Returns the plan that a preview has shown. It keeps the records that have arrived since.
+    public static TrimPlan fromPreview(String topic, List<PartitionTrim> previewed) {
+        // To DeleteRecords, -1 is the end of the log.
+        if (previewed.stream().anyMatch(trim -> trim.newStartOffset() < 0)
+                || previewed.stream().map(PartitionTrim::partition).distinct().count()
+                        < previewed.size()) {
+            throw ApiException.invalid("'previewed' must be the 'partitions' of a preview.");
+        }
+        return new TrimPlan(topic, previewed, new TreeSet<>(ClusterRequests.BY_NAME));
     }
 
     /// DeleteRecords rejects these topics without a message, and a preview must do so too.

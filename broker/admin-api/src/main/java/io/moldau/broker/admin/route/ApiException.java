@@ -46,6 +46,12 @@ public final class ApiException extends RuntimeException {
         return of(Errors.INVALID_REQUEST, message);
     }
 
+    /// @param change a sentence that says what is no longer as the user has seen it
+    public static ApiException changedSinceShown(String change) {
+        return new ApiException(
+                409, ApiError.CHANGED_SINCE_SHOWN, change + " This request has changed nothing.");
+    }
+
     /// Throws if the error code of a Kafka response is not 0.
     public static void check(short errorCode, @Nullable String message) {
         if (errorCode != Errors.NONE.code()) {

@@ -47,6 +47,7 @@ import io.moldau.broker.admin.model.DeadLetterModel.RedriveStep;
 import io.moldau.broker.admin.model.DeadLetterModel.ResendPlan;
 import io.moldau.broker.admin.model.DeadLetterModel.ResendPlanRequest;
 import io.moldau.broker.admin.model.Empty;
+import io.moldau.broker.admin.model.GroupModel.DeleteGroupRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupDetail;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
@@ -61,6 +62,7 @@ import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.model.RecordModel.ExportRequest;
+import io.moldau.broker.admin.model.RecordModel.Idempotence;
 import io.moldau.broker.admin.model.RecordModel.ProduceRecordRequest;
 import io.moldau.broker.admin.model.RecordModel.Produced;
 import io.moldau.broker.admin.model.RecordModel.ReadRecordsRequest;
@@ -76,6 +78,9 @@ import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.SessionModel.PermissionsRequest;
 import io.moldau.broker.admin.model.SessionModel.PermittedRoutes;
 import io.moldau.broker.admin.model.SessionModel.Session;
+import io.moldau.broker.admin.model.SettingsModel.BrokerSettingsPreviewRequest;
+import io.moldau.broker.admin.model.SettingsModel.SettingsPreview;
+import io.moldau.broker.admin.model.SettingsModel.TopicSettingsPreviewRequest;
 import io.moldau.broker.admin.model.StrayModel.DiscardedRecords;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordPage;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
@@ -83,6 +88,7 @@ import io.moldau.broker.admin.model.StrayModel.TopicStray;
 import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
+import io.moldau.broker.admin.model.TopicModel.DeleteTopicRequest;
 import io.moldau.broker.admin.model.TopicModel.PartitionTiers;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
 import io.moldau.broker.admin.model.TopicModel.StoreRequests;
@@ -167,6 +173,15 @@ public final class ApiRoutes {
                     .summary("Changes dynamic settings of a node, or cluster-wide")
                     .requires(onCluster(ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS));
 
+    public static final ApiRoute<BrokerSettingsPreviewRequest, SettingsPreview>
+            PREVIEW_BROKER_CONFIGS =
+                    route(
+                                    "GET /cluster/configs/preview",
+                                    BrokerSettingsPreviewRequest.class,
+                                    SettingsPreview.class)
+                            .summary("Returns which records a change of these settings deletes")
+                            .requires(onCluster(ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS));
+
     public static final ApiRoute<PageQuery, Page<Move>> MOVES =
             list("GET /moves", PageQuery.class, Move.class)
                     .summary("Lists the partitions that are being reassigned")
@@ -216,8 +231,8 @@ public final class ApiRoutes {
             route("GET /topics/{topic}", TopicRequest.class, TopicSummary.class)
                     .summary("Describes a topic")
                     .requires(onTopic(DESCRIBE, ApiKeys.METADATA));
-    public static final ApiRoute<TopicRequest, Empty> DELETE_TOPIC =
-            route("DELETE /topics/{topic}", TopicRequest.class, Empty.class)
+    public static final ApiRoute<DeleteTopicRequest, Empty> DELETE_TOPIC =
+            route("DELETE /topics/{topic}", DeleteTopicRequest.class, Empty.class)
                     .summary("Deletes a topic")
                     .requires(new Permission.ByHandler("DELETE on the topic"));
     public static final ApiRoute<TrimRequest, Trim> TRIM_TOPIC =
@@ -260,6 +275,14 @@ public final class ApiRoutes {
             route("PATCH /topics/{topic}/configs", AlterTopicConfigsRequest.class, Empty.class)
                     .summary("Changes settings")
                     .requires(onTopic(ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS));
+    public static final ApiRoute<TopicSettingsPreviewRequest, SettingsPreview>
+            PREVIEW_TOPIC_CONFIGS =
+                    route(
+                                    "GET /topics/{topic}/configs/preview",
+                                    TopicSettingsPreviewRequest.class,
+                                    SettingsPreview.class)
+                            .summary("Returns which records a change of settings deletes")
+                            .requires(onTopic(ALTER_CONFIGS, ApiKeys.INCREMENTAL_ALTER_CONFIGS));
     public static final ApiRoute<TopicListRequest, Page<TopicProducer>> PRODUCERS =
             list("GET /topics/{topic}/producers", TopicListRequest.class, TopicProducer.class)
                     .summary("Lists the idempotent and transactional producers")
@@ -300,6 +323,11 @@ public final class ApiRoutes {
             route("DELETE /topics/{topic}/strays", TopicRequest.class, DiscardedRecords.class)
                     .summary("Deletes the records that were saved for a failback or promotion")
                     .requires(onTopic(DELETE, ApiKeys.DELETE_RECORDS));
+    public static final ApiRoute<TopicRequest, Idempotence> IDEMPOTENCE_TOKEN =
+            route("POST /topics/{topic}/idempotence-token", TopicRequest.class, Idempotence.class)
+                    .summary(
+                            "Returns a token with which a repeated produce or resend stores one record")
+                    .requires(onTopic(WRITE, ApiKeys.PRODUCE));
     public static final ApiRoute<ProduceRecordRequest, Produced> PRODUCE =
             route("POST /topics/{topic}/records", ProduceRecordRequest.class, Produced.class)
                     .summary("Produces a record")
@@ -323,8 +351,8 @@ public final class ApiRoutes {
             route("GET /groups/{group}", GroupRequest.class, GroupDetail.class)
                     .summary("Describes a group and its members")
                     .requires(onGroup(DESCRIBE, ApiKeys.DESCRIBE_GROUPS));
-    public static final ApiRoute<GroupRequest, Empty> DELETE_GROUP =
-            route("DELETE /groups/{group}", GroupRequest.class, Empty.class)
+    public static final ApiRoute<DeleteGroupRequest, Empty> DELETE_GROUP =
+            route("DELETE /groups/{group}", DeleteGroupRequest.class, Empty.class)
                     .summary("Deletes an empty group")
                     .requires(onGroup(DELETE, ApiKeys.DELETE_GROUPS));
     public static final ApiRoute<GroupListRequest, Page<GroupOffset>> GROUP_OFFSETS =

@@ -32,12 +32,12 @@ public record DeadLetterLister(Clock clock, ReadLimiter limiter) {
     public DeadLetterList list(ApiCall call, DeadLettersRequest request) {
         var topic = StoredProgress.deadLetterTopic(call, request.group());
         if (topic == null) {
-            return new DeadLetterList(null, false, 0, List.of(), null);
+            return new DeadLetterList(null, false, 0, List.of(), null, null);
         }
         var progress = new StoredProgress(call, request.group());
         progress.authorize(AclOperation.DESCRIBE, ApiKeys.OFFSET_FETCH, topic);
         if (call.image().topic(topic) == null) {
-            return new DeadLetterList(topic, false, 0, List.of(), null);
+            return new DeadLetterList(topic, false, 0, List.of(), null, null);
         }
         var cursor = CURSOR.matcher(Objects.requireNonNullElse(request.cursor(), "0:0"));
         if (!cursor.matches()) {
@@ -71,7 +71,8 @@ public record DeadLetterLister(Clock clock, ReadLimiter limiter) {
                                         request.group(),
                                         spans,
                                         letter -> letters.add(progress.describe(letter))));
-        return new DeadLetterList(topic, true, pending, letters, next);
+        return new DeadLetterList(
+                topic, true, pending, letters, next, call.topic(topic).id().toString());
     }
 
     /// Passes on one page of dead letters, and returns the cursor of the next.

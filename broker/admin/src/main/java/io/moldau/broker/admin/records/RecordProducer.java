@@ -55,7 +55,13 @@ public record RecordProducer(Clock clock, RecordCodecs codecs) {
                         key.bytes(),
                         value.bytes(),
                         Imported.validHeaders(headers, key, value));
-        return send(call, request.topic(), request.partition(), record, clock.wallMs());
+        return send(
+                call,
+                request.topic(),
+                request.partition(),
+                record,
+                clock.wallMs(),
+                request.idempotenceToken());
     }
 
     private Imported encode(
@@ -125,13 +131,19 @@ public record RecordProducer(Clock clock, RecordCodecs codecs) {
             String topic,
             @Nullable Integer selected,
             ProducerRecord<byte[], byte[]> record,
-            long timestampMs) {
-        int partition = selected == null ? partitionFor(call.topic(topic), record.key()) : selected;
+            long timestampMs,
+            @Nullable String idempotenceToken) {
+        var token = IdempotenceToken.parse(call, topic, idempotenceToken);
+        int partition =
+                selected != null
+                        ? selected
+                        : token != null
+                                ? token.partitionFor(record.key())
+                                : partitionFor(call.topic(topic), record.key());
         var batch =
                 new SimpleRecord(
                         timestampMs, record.key(), record.value(), record.headers().toArray());
-        var response =
-                append(call, topic, partition, MemoryRecords.withRecords(Compression.NONE, batch));
+        var response = append(call, topic, partition, batchOf(Compression.NONE, batch, token));
         if (response.errorCode() == Errors.MESSAGE_TOO_LARGE.code()) {
             // The topic limits the compressed size, so it may hold records that only fit that way.
             response =
@@ -139,7 +151,7 @@ public record RecordProducer(Clock clock, RecordCodecs codecs) {
                             call,
                             topic,
                             partition,
-                            MemoryRecords.withRecords(Compression.gzip().build(), batch));
+                            batchOf(Compression.gzip().build(), batch, token));
         }
         if (response.errorCode() == Errors.MESSAGE_TOO_LARGE.code()) {
             throw ApiException.of(
@@ -155,6 +167,13 @@ public record RecordProducer(Clock clock, RecordCodecs codecs) {
                         .orElse(response.errorMessage());
         ApiException.check(response.errorCode(), reason);
         return new Produced(topic, partition, response.baseOffset());
+    }
+
+    private static MemoryRecords batchOf(
+            Compression compression, SimpleRecord record, @Nullable IdempotenceToken token) {
+        return token == null
+                ? MemoryRecords.withRecords(compression, record)
+                : token.batchOf(compression, record);
     }
 
     private static ProduceResponseData.PartitionProduceResponse append(

@@ -68,7 +68,13 @@ public record RecordResender(Clock clock, ReadLimiter limiter) {
                             request.toPartition() == null && target.equals(record.topic())
                                     ? record.partition()
                                     : request.toPartition();
-                    return RecordProducer.send(call, target, partition, record, clock.wallMs());
+                    return RecordProducer.send(
+                            call,
+                            target,
+                            partition,
+                            record,
+                            clock.wallMs(),
+                            request.idempotenceToken());
                 });
     }
 

@@ -4,6 +4,7 @@ import io.moldau.broker.acl.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.DeadLetterModel.RedriveRequest;
 import io.moldau.broker.admin.model.DeadLetterModel.RedriveStep;
+import io.moldau.broker.admin.operation.ShownTopic;
 import io.moldau.broker.admin.redrive.RedriveRun;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.deadletter.DeadLetter;
@@ -55,6 +56,9 @@ public final class Redriver {
                 new Resource(ResourceType.GROUP, group),
                 ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS);
         new StoredProgress(call, group).authorize(AclOperation.READ, ApiKeys.OFFSET_COMMIT, topic);
+        if (request.topicId() != null) {
+            ShownTopic.require(new CallerCluster(call, clock), topic, request.topicId());
+        }
         if (!busyGroups.add(group)) {
             throw ApiException.tooManyRequests(
                     "This node is busy with another redrive of this group. Try again.", 1);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.acl.AuthorizationRequest;
 import io.moldau.broker.acl.AuthorizationResult;
+import io.moldau.broker.acl.Resource;
 import io.moldau.broker.admin.HttpApi;
 import io.moldau.broker.admin.auth.Authenticator;
 import io.moldau.broker.admin.auth.HttpPeer;
@@ -21,7 +22,11 @@ import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
+import io.moldau.broker.admin.model.TopicAction;
+import io.moldau.broker.admin.operation.ShownTopic;
+import io.moldau.broker.admin.records.CallerCluster;
 import io.moldau.broker.admin.records.DeadLetterLister;
+import io.moldau.broker.admin.records.IdempotenceToken;
 import io.moldau.broker.admin.records.ReadLimiter;
 import io.moldau.broker.admin.records.RecordBrowser;
 import io.moldau.broker.admin.records.RecordCodecs;
@@ -33,6 +38,7 @@ import io.moldau.broker.admin.route.ApiRoute;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
 import io.moldau.broker.admin.route.OpenApi;
+import io.moldau.broker.admin.route.Permission;
 import io.moldau.broker.admin.route.RequestBinding;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.http.ExchangeMemory;
@@ -51,6 +57,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +77,7 @@ public final class ApiDispatcher implements HttpApi {
     private final Authenticator authenticator;
     private final NodeClient cluster;
     private final BooleanSupplier isRestoring;
+    private final Clock clock;
     private final ApiHandlers handlers = new ApiHandlers();
     private final RecentChanges recentChanges = new RecentChanges();
     private final QuorumContact quorumContact;
@@ -89,6 +98,7 @@ public final class ApiDispatcher implements HttpApi {
         this.isRestoring = isRestoring;
         this.authenticator = authenticator;
         this.cluster = cluster;
+        this.clock = clock;
         this.quorumContact = new QuorumContact(cluster::barrier, clock);
         handlers.on(ApiRoutes.PERMISSIONS, PermissionResource::list);
         var groups = new GroupSummaries(new ReportCache<>(cluster, NodeQueries.GROUPS, clock));
@@ -98,9 +108,11 @@ public final class ApiDispatcher implements HttpApi {
         new GroupResource(groups, new LagExplainer(clock)).register(handlers);
         new AclResource(explainer).register(handlers);
         BalancerResource.register(handlers);
-        BrokerConfigResource.register(handlers);
+        var previews = new SettingsPreviewer(settings, clock);
+        previews.register(handlers);
+        BrokerConfigResource.register(handlers, previews);
         LinkResource.register(handlers, clock);
-        TopicConfigResource.register(handlers);
+        TopicConfigResource.register(handlers, previews);
         handlers.on(ApiRoutes.TRIM_TOPIC, new TopicTrimmer(settings, clock)::trim);
         handlers.on(ApiRoutes.RESET_OFFSETS, new OffsetResetter(clock)::reset);
         handlers.on(ApiRoutes.TRAFFIC, (call, _) -> ClusterTraffic.read(call, clock.wallMs()));
@@ -121,6 +133,7 @@ public final class ApiDispatcher implements HttpApi {
         handlers.on(
                 ApiRoutes.TOPIC_SUBJECTS,
                 (call, request) -> RecordCodecs.subjectsOf(call, request.topic()));
+        handlers.on(ApiRoutes.IDEMPOTENCE_TOKEN, IdempotenceToken::issue);
         handlers.on(ApiRoutes.RESEND_PLAN, resender::plan);
         handlers.on(ApiRoutes.RESEND, resender::resend);
         handlers.on(ApiRoutes.DEAD_LETTERS, new DeadLetterLister(clock, reads)::list);
@@ -271,6 +284,9 @@ public final class ApiDispatcher implements HttpApi {
 
     private Download handleAs(ApiCall call, ApiRoute<?, ?> route, URI target, Object request) {
         authorize(call, route, request);
+        if (request instanceof TopicAction action) {
+            requireShownTopic(call, route, action);
+        }
         var memory = Objects.requireNonNull(call.memory());
         Supplier<Download> counted =
                 () -> {
@@ -279,6 +295,18 @@ public final class ApiDispatcher implements HttpApi {
                     return response;
                 };
         return isChange(route) ? counted.get() : memory.repeatable(counted);
+    }
+
+    private void requireShownTopic(ApiCall call, ApiRoute<?, ?> route, TopicAction action) {
+        var id = action.topicId();
+        if (id == null) {
+            return;
+        }
+        if (route.permission() instanceof Permission.ByHandler) {
+            call.authorize(AclOperation.DESCRIBE, Resource.topic(action.topic()), ApiKeys.METADATA);
+        }
+        call.cluster().catchUp();
+        ShownTopic.require(new CallerCluster(call, clock), action.topic(), id);
     }
 
     private Download run(ApiCall call, ApiRoute<?, ?> route, URI target, Object request) {

@@ -23,9 +23,10 @@ final class BrokerConfigResource {
 
     private BrokerConfigResource() {}
 
-    static void register(ApiHandlers handlers) {
+    static void register(ApiHandlers handlers, SettingsPreviewer previews) {
         handlers.on(ApiRoutes.BROKER_CONFIGS, BrokerConfigResource::describe);
-        handlers.onChange(ApiRoutes.ALTER_BROKER_CONFIGS, BrokerConfigResource::alter);
+        handlers.onChange(
+                ApiRoutes.ALTER_BROKER_CONFIGS, (call, request) -> alter(call, request, previews));
     }
 
     private static Page<BrokerSetting> describe(ApiCall call, BrokerSettingsRequest request) {
@@ -51,7 +52,12 @@ final class BrokerConfigResource {
     }
 
     /// A node validates its own settings, such as the path of a key store.
-    private static void alter(ApiCall call, AlterBrokerSettingsRequest request) {
+    private static void alter(
+            ApiCall call, AlterBrokerSettingsRequest request, SettingsPreviewer previews) {
+        if (!request.deleteRecords()) {
+            previews.requireNoDeletion(
+                    call, resource(request.node()), request.set(), request.reset());
+        }
         ConfigRequests.alter(
                 call,
                 nodeFor(call, request.node()),
@@ -64,7 +70,7 @@ final class BrokerConfigResource {
         return node == null ? call.cluster().localNodeId() : node;
     }
 
-    private static ConfigResource resource(@Nullable Integer node) {
+    static ConfigResource resource(@Nullable Integer node) {
         return new ConfigResource(ConfigResource.Type.BROKER, node == null ? "" : node.toString());
     }
 

@@ -5,6 +5,7 @@ import io.moldau.broker.admin.cluster.NodeQueries;
 import io.moldau.broker.admin.cluster.NodeQueries.ActiveGroup;
 import io.moldau.broker.admin.cluster.NodeQueries.LagSum;
 import io.moldau.broker.admin.cluster.NodeQueries.OffsetsReport;
+import io.moldau.broker.admin.model.GroupModel.DeleteGroupRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupDetail;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
@@ -97,7 +98,8 @@ record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
                 description.assignor(),
                 description.members(),
                 expiry.offsets(),
-                expiry.expiresInMs());
+                expiry.expiresInMs(),
+                StoredGroups.offsetsDigest(call, id));
     }
 
     private static Page<GroupOffset> listOffsets(ApiCall call, GroupListRequest request) {
@@ -163,7 +165,20 @@ record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
         return new GroupFilter(call).history(call.cluster().offsets().offsetHistory(id), image);
     }
 
-    private static void delete(ApiCall call, GroupRequest request) {
+    /// A group has no id of its own, so its offsets tell it from a later one of the same name.
+    private static void delete(ApiCall call, DeleteGroupRequest request) {
+        if (request.offsetsDigest() != null) {
+            call.cluster().catchUp();
+            if (!StoredGroups.exists(call, request.group())) {
+                throw StoredGroups.notFound(request.group());
+            }
+            if (!request.offsetsDigest()
+                    .equals(StoredGroups.offsetsDigest(call, request.group()))) {
+                throw ApiException.changedSinceShown(
+                        "Group %s has other offsets than when it was shown, so a consumer has used it."
+                                .formatted(request.group()));
+            }
+        }
         var delete = new DeleteGroupsRequestData().setGroupsNames(List.of(request.group()));
         int coordinator = StoredGroups.requireCoordinator(call, request.group());
         var response = call.send(coordinator, delete, 2, DeleteGroupsResponseData.class);

@@ -30,7 +30,7 @@ record OffsetResetter(Clock clock) {
         if (!plan.offline().isEmpty()) {
             throw ClusterRequests.noLeader(plan.offline().first());
         }
-        if (plan.changes().isEmpty()) {
+        if (plan.changes().isEmpty() && request.previewed().isEmpty()) {
             throw ApiException.invalid("The group has no offsets to reset. Select a topic.");
         }
         if (request.execute()) {
@@ -41,7 +41,9 @@ record OffsetResetter(Clock clock) {
             plan.execute(cluster);
             call.cluster().catchUp();
         }
-        return new OffsetReset(request.execute(), plan.changes());
+        return new OffsetReset(
+                request.execute(),
+                request.previewed().isEmpty() ? plan.changes() : request.previewed());
     }
 
     private static ResetPlan plan(CallerCluster cluster, ResetOffsetsRequest request) {
@@ -52,6 +54,14 @@ record OffsetResetter(Clock clock) {
                         id,
                         StoredGroups.type(call, id).equals(StoredGroups.SHARE),
                         StoredGroups.offsets(call, id));
+        if (!request.previewed().isEmpty()) {
+            request.previewed().stream()
+                    .map(change -> Resource.topic(change.topic()))
+                    .distinct()
+                    .forEach(topic ->
+                            call.authorize(AclOperation.DESCRIBE, topic, ApiKeys.LIST_OFFSETS));
+            return ResetPlan.fromPreview(cluster, group, request.previewed());
+        }
         var selected = select(call, request);
         Function<OffsetTarget, ResetPlan> to =
                 target -> ResetPlan.create(cluster, group, selected, target);

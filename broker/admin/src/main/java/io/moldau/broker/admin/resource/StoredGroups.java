@@ -1,15 +1,19 @@
 package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.operation.ClusterRequests;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.metadata.CommittedOffsets;
 import io.moldau.metadata.CoordinatorPartition;
 import io.moldau.metadata.PartitionImage;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
@@ -97,6 +101,14 @@ final class StoredGroups {
                         offsets.put(new TopicPartition(topic, partition), offset));
         offsets.keySet().removeIf(partition -> !topics.contains(partition.topic()));
         return offsets;
+    }
+
+    /// Returns a text that changes with the group's [#offsets].
+    static String offsetsDigest(ApiCall call, String id) {
+        var sorted = new TreeMap<TopicPartition, Long>(ClusterRequests.BY_NAME);
+        sorted.putAll(offsets(call, id));
+        return UUID.nameUUIDFromBytes(sorted.toString().getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     private static void visit(ApiCall call, String id, CommittedOffsets.OffsetVisitor visitor) {

@@ -15,9 +15,10 @@ final class TopicConfigResource {
 
     private TopicConfigResource() {}
 
-    static void register(ApiHandlers handlers) {
+    static void register(ApiHandlers handlers, SettingsPreviewer previews) {
         handlers.on(ApiRoutes.TOPIC_CONFIGS, TopicConfigResource::describe);
-        handlers.onChange(ApiRoutes.ALTER_TOPIC_CONFIGS, TopicConfigResource::alter);
+        handlers.onChange(
+                ApiRoutes.ALTER_TOPIC_CONFIGS, (call, request) -> alter(call, request, previews));
     }
 
     private static Page<TopicConfig> describe(ApiCall call, TopicListRequest request) {
@@ -30,8 +31,12 @@ final class TopicConfigResource {
                 Comparator.comparing(TopicConfig::name));
     }
 
-    private static void alter(ApiCall call, AlterTopicConfigsRequest request) {
+    private static void alter(
+            ApiCall call, AlterTopicConfigsRequest request, SettingsPreviewer previews) {
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, request.topic());
+        if (!request.deleteRecords()) {
+            previews.requireNoDeletion(call, topic, request.set(), request.reset());
+        }
         ConfigRequests.alter(
                 call, call.cluster().localNodeId(), topic, request.set(), request.reset());
     }

@@ -11,6 +11,7 @@ import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
+import io.moldau.broker.admin.model.TopicModel.DeleteTopicRequest;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicPartitionState;
@@ -39,6 +40,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -303,11 +305,13 @@ record TopicResource(ReportCache<TopicsReport> reports, Supplier<BrokerConfig> s
         ApiException.check(result.errorCode(), result.errorMessage());
     }
 
-    private static void delete(ApiCall call, TopicRequest request) {
+    private static void delete(ApiCall call, DeleteTopicRequest request) {
+        var topic =
+                request.topicId() == null
+                        ? new DeleteTopicState().setName(request.topic())
+                        : new DeleteTopicState().setTopicId(Uuid.fromString(request.topicId()));
         var delete =
-                new DeleteTopicsRequestData()
-                        .setTimeoutMs(TIMEOUT_MS)
-                        .setTopics(List.of(new DeleteTopicState().setName(request.topic())));
+                new DeleteTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setTopics(List.of(topic));
         var result =
                 call.send(delete, 6, DeleteTopicsResponseData.class).responses().iterator().next();
         ApiException.check(result.errorCode(), result.errorMessage());

@@ -19,7 +19,10 @@ import org.apache.kafka.common.config.ConfigResource;
 record TopicTrimmer(Supplier<BrokerConfig> settings, Clock clock) {
     Trim trim(ApiCall call, TrimRequest request) {
         var cluster = new CallerCluster(call, clock);
-        var plan = plan(cluster, request);
+        var plan =
+                request.previewed().isEmpty()
+                        ? plan(cluster, request)
+                        : TrimPlan.fromPreview(request.topic(), request.previewed());
         if (!plan.offline().isEmpty()) {
             throw ClusterRequests.noLeader(plan.offline().first());
         }

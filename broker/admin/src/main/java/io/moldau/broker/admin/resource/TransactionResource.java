@@ -71,11 +71,18 @@ final class TransactionResource {
     /// id that does not exist.
     private static void abort(ApiCall call, TransactionRequest request) {
         var id = request.transactionalId();
-        var transaction = call.image().transactions().get(id);
+        call.cluster().catchUp();
+        var transaction = call.cluster().image().transactions().get(id);
         if (transaction == null || transaction.open() == null) {
             throw ApiException.of(
                     Errors.TRANSACTIONAL_ID_NOT_FOUND,
                     "Transactional id %s has no open transaction.".formatted(id));
+        }
+        if (request.startedAtMs() != null
+                && request.startedAtMs() != transaction.open().startedAtMs()) {
+            throw ApiException.changedSinceShown(
+                    "The transaction of %s that was shown has ended, and a later one is open."
+                            .formatted(id));
         }
         int coordinator =
                 CoordinatorPartition.ofTransactions(id, call.image())

@@ -21,6 +21,7 @@ import io.moldau.broker.admin.model.DeadLetterModel.DeadLettersRequest;
 import io.moldau.broker.admin.model.DeadLetterModel.RedriveRequest;
 import io.moldau.broker.admin.model.DeadLetterModel.ResendPlanRequest;
 import io.moldau.broker.admin.model.Empty;
+import io.moldau.broker.admin.model.GroupModel.DeleteGroupRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.admin.model.GroupModel.GroupRequest;
@@ -38,10 +39,13 @@ import io.moldau.broker.admin.model.SchemaModel.SubjectRequest;
 import io.moldau.broker.admin.model.SessionModel;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
 import io.moldau.broker.admin.model.SessionModel.PermissionsRequest;
+import io.moldau.broker.admin.model.SettingsModel.BrokerSettingsPreviewRequest;
+import io.moldau.broker.admin.model.SettingsModel.TopicSettingsPreviewRequest;
 import io.moldau.broker.admin.model.StrayModel.StrayRecordsRequest;
 import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreatePartitionsRequest;
 import io.moldau.broker.admin.model.TopicModel.CreateTopicRequest;
+import io.moldau.broker.admin.model.TopicModel.DeleteTopicRequest;
 import io.moldau.broker.admin.model.TopicModel.SegmentsRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicRequest;
@@ -108,6 +112,13 @@ class ApiAccessTest {
                             new AlterBrokerSettingsRequest(
                                     null, Map.of("log.retention.bytes", "2000000"), List.of())),
                     new Sample<>(ApiRoutes.LINK_TOPICS, new LinkTopicsRequest(null, FIRST_PAGE)),
+                    new Sample<>(
+                            ApiRoutes.PREVIEW_BROKER_CONFIGS,
+                            new BrokerSettingsPreviewRequest(null, "log.retention.ms=0")),
+                    new Sample<>(
+                            ApiRoutes.PREVIEW_TOPIC_CONFIGS,
+                            new TopicSettingsPreviewRequest(TOPIC, null, "retention.ms=0")),
+                    new Sample<>(ApiRoutes.IDEMPOTENCE_TOKEN, new TopicRequest(TOPIC)),
                     new Sample<>(ApiRoutes.MOVES, FIRST_PAGE),
                     new Sample<>(ApiRoutes.LINKS, FIRST_PAGE),
                     new Sample<>(ApiRoutes.CLUSTER_ROLE, new Empty()),
@@ -160,7 +171,8 @@ class ApiAccessTest {
                             ApiRoutes.CREATE_TOPIC,
                             new CreateTopicRequest("new", null, null, Map.of())),
                     new Sample<>(
-                            ApiRoutes.CREATE_PARTITIONS, new CreatePartitionsRequest(TOPIC, 2)),
+                            ApiRoutes.CREATE_PARTITIONS,
+                            new CreatePartitionsRequest(TOPIC, 2, null)),
                     new Sample<>(
                             ApiRoutes.ALTER_TOPIC_CONFIGS,
                             new AlterTopicConfigsRequest(
@@ -176,7 +188,7 @@ class ApiAccessTest {
                                     GROUP, ResetTarget.LATEST, null, null, null, List.of(), true)),
                     new Sample<>(
                             ApiRoutes.ABORT_TRANSACTION,
-                            new TransactionRequest("secret-transaction")),
+                            new TransactionRequest("secret-transaction", null)),
                     new Sample<>(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("new", "new")),
                     new Sample<>(ApiRoutes.DELETE_USER, new UserRequest("secret-user")),
                     new Sample<>(
@@ -215,8 +227,8 @@ class ApiAccessTest {
                     new Sample<>(
                             ApiRoutes.TRIM_TOPIC,
                             new TrimRequest(TOPIC, TrimTarget.END, null, null, null, true)),
-                    new Sample<>(ApiRoutes.DELETE_GROUP, new GroupRequest(GROUP)),
-                    new Sample<>(ApiRoutes.DELETE_TOPIC, new TopicRequest(TOPIC)));
+                    new Sample<>(ApiRoutes.DELETE_GROUP, new DeleteGroupRequest(GROUP, null)),
+                    new Sample<>(ApiRoutes.DELETE_TOPIC, new DeleteTopicRequest(TOPIC, null)));
 
     private static final Sample<?> LOGOUT = new Sample<>(ApiRoutes.LOGOUT, new Empty());
     private static final List<Sample<?>> PUBLIC =
@@ -225,8 +237,10 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.SESSION, new Empty()),
                     new Sample<>(ApiRoutes.LOGIN, new LoginRequest("root", PASSWORD, null)));
 
-    /// The sample of a redrive finds no dead letters, and so commits no offset.
-    private static final List<ApiRoute<?, ?>> NOT_AUDITED = List.of(ApiRoutes.REDRIVE);
+    /// The sample of a redrive finds no dead letters, and so commits no offset. A token changes
+    /// nothing.
+    private static final List<ApiRoute<?, ?>> NOT_AUDITED =
+            List.of(ApiRoutes.REDRIVE, ApiRoutes.IDEMPOTENCE_TOKEN);
 
     @TempDir static Path directory;
     private static InProcessNodes nodes;
@@ -250,7 +264,7 @@ class ApiAccessTest {
         root.createTopic(TOPIC, 1, 1, Map.of());
         for (var deleted : List.of("secret-restored", "secret-purged")) {
             root.createTopic(deleted, 1, 1, Map.of());
-            root.call(ApiRoutes.DELETE_TOPIC, new TopicRequest(deleted));
+            root.call(ApiRoutes.DELETE_TOPIC, new DeleteTopicRequest(deleted, null));
         }
         root.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("secret-user", PASSWORD));
         root.call(ApiRoutes.CREATE_ACL, ACL);

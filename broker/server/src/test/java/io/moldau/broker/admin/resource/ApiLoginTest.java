@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.SessionModel.LoginRequest;
-import io.moldau.broker.admin.model.TopicModel.TopicRequest;
+import io.moldau.broker.admin.model.TopicModel.DeleteTopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
@@ -190,7 +190,9 @@ class ApiLoginTest {
             assertThat(without.send(ApiRoutes.USERS, FIRST_PAGE).status()).isEqualTo(401);
             assertThat(principal(with))
                     .isEqualTo(protocol.equals("SSL") ? "User:CN=edu,O=moldau" : "User:root");
-            assertThat(with.send(ApiRoutes.DELETE_TOPIC, new TopicRequest("none")).code())
+            assertThat(
+                            with.send(ApiRoutes.DELETE_TOPIC, new DeleteTopicRequest("none", null))
+                                    .code())
                     .isEqualTo(
                             protocol.equals("SSL")
                                     ? ApiError.TOKEN_REQUIRED

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.AlterQuotaRequest;
+import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.BrokerConfigModel.AlterBrokerSettingsRequest;
 import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSetting;
 import io.moldau.broker.admin.model.BrokerConfigModel.BrokerSettingsRequest;
@@ -53,8 +55,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,6 +90,35 @@ class ApiOperationsTest {
     @AfterAll
     static void stop() {
         nodes.close();
+    }
+
+    @Test
+    void aClusterDefaultNeedsAConfirmationForATopicThatItsUserCannotSee() {
+        api.createTopic("unseen", 1, 1, Map.of());
+        produce("unseen", Map.of());
+        api.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("tuner", "tuner"));
+        api.call(
+                ApiRoutes.CREATE_ACL,
+                new AclEntry(
+                        "User:tuner",
+                        "*",
+                        AclOperation.ALTER_CONFIGS,
+                        AclPermissionType.ALLOW,
+                        ResourceType.CLUSTER,
+                        "kafka-cluster",
+                        PatternType.LITERAL));
+
+        var response =
+                nodes.api(1)
+                        .login("tuner", "tuner")
+                        .send(
+                                ApiRoutes.ALTER_BROKER_CONFIGS,
+                                new AlterBrokerSettingsRequest(
+                                        null, Map.of("log.retention.ms", "0"), List.of()));
+
+        assertThat(response.body())
+                .contains("DELETES_RECORDS", "a topic that you may not describe")
+                .doesNotContain("unseen");
     }
 
     private static void produce(String topic, Map<String, String> headers) {

@@ -27,8 +27,8 @@ import io.moldau.broker.admin.model.RecordModel.ResendRequest;
 import io.moldau.broker.admin.model.RecordModel.StopReason;
 import io.moldau.broker.admin.model.RecordModel.TopicRecord;
 import io.moldau.broker.admin.model.TopicModel.AlterTopicConfigsRequest;
+import io.moldau.broker.admin.model.TopicModel.DeleteTopicRequest;
 import io.moldau.broker.admin.model.TopicModel.TopicListRequest;
-import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
@@ -464,7 +464,10 @@ class ApiRecordsTest {
 
     @Test
     void withoutAuthenticationChangesNeedTheTokenAndProxiedClientsAreRejected() {
-        assertThat(nodes.api(1).send(ApiRoutes.DELETE_TOPIC, new TopicRequest("any")).code())
+        assertThat(
+                        nodes.api(1)
+                                .send(ApiRoutes.DELETE_TOPIC, new DeleteTopicRequest("any", null))
+                                .code())
                 .isEqualTo(ApiError.TOKEN_REQUIRED);
         assertThat(
                         api.with("X-Forwarded-For", "127.0.0.9")

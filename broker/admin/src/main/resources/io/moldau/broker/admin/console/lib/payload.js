@@ -11,6 +11,11 @@ export function bytesOf(data) {
     : new TextEncoder().encode(data.text);
 }
 
+/** @param {Api.RecordData} data */
+export function base64Of(data) {
+  return data.base64 ?? btoa(Array.from(bytesOf(data), (byte) => String.fromCharCode(byte)).join(""));
+}
+
 /**
  * Returns the bytes as text, with U+FFFD for those that are not UTF-8.
  * @param {Api.RecordData} data

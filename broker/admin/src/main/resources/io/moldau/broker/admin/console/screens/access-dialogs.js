@@ -137,10 +137,10 @@ export function QuotaDialog({ quota }) {
   );
 }
 
-/** @param {{id: string}} props */
-export function AbortTransactionDialog({ id }) {
+/** @param {{id: string, startedAtMs: number}} props */
+export function AbortTransactionDialog({ id, startedAtMs }) {
   const run = async () => {
-    await call("DELETE /transactions/{transactionalId}", { transactionalId: id });
+    await call("DELETE /transactions/{transactionalId}", { transactionalId: id, startedAtMs });
     toast(`Aborted the transaction of ${id}.`);
   };
   return h(

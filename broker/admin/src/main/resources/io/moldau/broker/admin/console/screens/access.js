@@ -217,7 +217,11 @@ function transactions() {
           permitted(
             "DELETE /transactions/{transactionalId}",
             { transactionalId: each.transactionalId },
-            action("Abort", () => openDialog(AbortTransactionDialog, { id: each.transactionalId }), { style: "small" }),
+            action(
+              "Abort",
+              () => openDialog(AbortTransactionDialog, { id: each.transactionalId, startedAtMs: each.startedAtMs }),
+              { style: "small" },
+            ),
           ),
       },
     ],

@@ -176,9 +176,10 @@ export function ExplainDialog({ initial }) {
   const request = useDebounced(
     JSON.stringify(isComplete ? { ...access, host: access.host === "*" ? null : access.host } : null),
   );
-  const { data, error } = useApi("GET /acls/explain", JSON.parse(request));
+  const { data, error, stale } = useApi("GET /acls/explain", JSON.parse(request));
   const decision =
     data &&
+    !stale &&
     notice(
       data.allowed ? "ok" : "critical",
       p(null, strong(null, data.allowed ? "Allowed. " : "Denied. "), escaped(data.reason)),

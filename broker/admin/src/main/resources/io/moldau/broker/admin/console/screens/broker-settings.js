@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { call } from "../lib/api.js";
 import { div, p, span } from "../lib/dom.js";
 import { useApi, useFields } from "../lib/hooks.js";
+import { permitted, usePermissions } from "../lib/permissions.js";
 import { href } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
 import { checkbox, textField } from "../ui/fields.js";
@@ -10,6 +11,7 @@ import { ActionDialog, openDialog, toast } from "../ui/overlays.js";
 import { badge, emptyState, iconAction, notice, PageHeader, tabs } from "../ui/parts.js";
 import { serverList } from "../ui/table.js";
 import { mono, muted } from "../ui/text.js";
+import { useSettingChange } from "./setting-change.js";
 import { readableSetting, sourceBadge } from "./setting-values.js";
 
 const NODES_REFRESH_MS = 30_000;
@@ -36,8 +38,9 @@ function EditDialog({ node, setting }) {
   const { name, sensitive } = setting;
   const [{ value }, bind] = useFields({ value: setting.value ?? setting.defaultValue ?? "" });
   const [reset, setReset] = useState(false);
+  const change = useSettingChange({ node }, setting, reset ? null : value);
   const run = async () => {
-    await call("PATCH /cluster/configs", reset ? { node, reset: [name] } : { node, set: { [name]: value } });
+    await call("PATCH /cluster/configs", { node, ...change.request });
     toast(`${reset ? "Reset" : "Changed"} ${name}.`);
   };
   const set = sensitive
@@ -45,7 +48,13 @@ function EditDialog({ node, setting }) {
     : configsCommand("set", node, [`${name}=${value}`]);
   return h(
     ActionDialog,
-    { title: name, submit: "Save", command: reset ? configsCommand("delete", node, [name]) : set, run },
+    {
+      title: name,
+      submit: "Save",
+      command: reset ? configsCommand("delete", node, [name]) : set,
+      run,
+      ...change.dialog,
+    },
     setting.documentation && p("muted", setting.documentation),
     textField(
       "Value",
@@ -58,10 +67,11 @@ function EditDialog({ node, setting }) {
             disabled: reset,
             hint: "The value is never shown. The command takes it from the variable SECRET.",
           }
-        : { disabled: reset, hint: readableSetting(name, value) ?? `Type: ${setting.type}` },
+        : { disabled: reset, hint: change.hint },
     ),
     setting.synonyms.some((each) => each.name === name && each.source === dynamicSource(node)) &&
       checkbox("Remove the override", reset, setReset),
+    change.preview,
     notice(
       "info",
       node === null
@@ -104,11 +114,15 @@ function SettingList({ node }) {
         label: "Actions",
         style: "row-actions",
         cell: (setting) =>
-          iconAction(
-            setting.readOnly ? "lock" : "edit",
-            setting.readOnly ? `${setting.name} cannot be changed here` : `Edit ${setting.name}`,
-            () => openDialog(EditDialog, { node, setting }),
-            setting.readOnly,
+          permitted(
+            "PATCH /cluster/configs",
+            {},
+            iconAction(
+              setting.readOnly ? "lock" : "edit",
+              setting.readOnly ? `${setting.name} cannot be changed here` : `Edit ${setting.name}`,
+              () => openDialog(EditDialog, { node, setting }),
+              setting.readOnly,
+            ),
           ),
       },
     ],
@@ -120,8 +134,10 @@ function SettingList({ node }) {
 /** @param {{node: string}} props `node` is empty for the whole cluster */
 export function BrokerSettingsScreen({ node }) {
   const id = /^\d+$/.test(node) ? Number(node) : null;
+  const may = usePermissions();
   const ids =
-    useApi("GET /cluster", {}, NODES_REFRESH_MS).data?.nodes.map((each) => each.id) ?? (id === null ? [] : [id]);
+    useApi("GET /cluster", may("GET /cluster") ? {} : null, NODES_REFRESH_MS).data?.nodes.map((each) => each.id) ??
+    (id === null ? [] : [id]);
   const detail =
     id === null
       ? "The settings that can be changed for all nodes. Where one is not set, a node uses its file or the default."

@@ -30,8 +30,8 @@ function outcome({ sent, unavailable, unverified }) {
   return `Sent ${plural(sent, "record")}${skipped}.${unverified > 0 ? warning : ""}`;
 }
 
-/** @param {{group: string, topic: string, pendingOffsets: string}} props */
-function RedriveDialog({ group, topic, pendingOffsets }) {
+/** @param {{group: string, topic: string, topicId: string | null, pendingOffsets: string}} props */
+function RedriveDialog({ group, topic, topicId, pendingOffsets }) {
   const [progress, setProgress] = useState(/** @type {Api.RedriveStep | null} */ (null));
   const isOpen = useRef(true);
   useEffect(
@@ -50,10 +50,12 @@ function RedriveDialog({ group, topic, pendingOffsets }) {
     };
     setProgress(totals);
     do {
-      const step = await call("POST /groups/{group}/redrive", { group, cursor: totals.cursor }).catch((error) => {
-        refreshAll();
-        throw error;
-      });
+      const step = await call("POST /groups/{group}/redrive", { group, topicId, cursor: totals.cursor }).catch(
+        (error) => {
+          refreshAll();
+          throw error;
+        },
+      );
       totals = {
         ...step,
         sent: totals.sent + step.sent,
@@ -71,6 +73,13 @@ function RedriveDialog({ group, topic, pendingOffsets }) {
       submit: "Redrive",
       command: moldau("groups redrive", [group], { "--execute": true }),
       run,
+      progress:
+        progress &&
+        div(
+          { class: "redrive-progress", role: "status" },
+          meter(1 - Number(progress.remainingOffsets) / Number(pendingOffsets)),
+          `${outcome(progress)} Remaining: up to ${count(progress.remainingOffsets)}. Closing this dialog stops the redrive.`,
+        ),
     },
     p(
       null,
@@ -80,20 +89,15 @@ function RedriveDialog({ group, topic, pendingOffsets }) {
       "A record that its partition no longer has is sent from the dead letter's copy, or else skipped.",
     ),
     notice("warning", "Every group that reads those partitions receives the records again."),
-    progress &&
-      div(
-        { class: "redrive-progress", role: "status" },
-        meter(1 - Number(progress.remainingOffsets) / Number(pendingOffsets)),
-        `${outcome(progress)} Remaining: up to ${count(progress.remainingOffsets)}. Closing this dialog stops the redrive.`,
-      ),
   );
 }
 
 /**
  * @param {string} topic
+ * @param {string | null} topicId
  * @returns {import("../ui/table.js").Column<Api.DeadLetterEntry>[]}
  */
-function columns(topic) {
+function columns(topic, topicId) {
   return [
     {
       label: "Origin",
@@ -110,7 +114,8 @@ function columns(topic) {
     {
       label: "Actions",
       style: "row-actions",
-      cell: (record) => action("Resend", () => openDialog(ResendDialog, { topic, record }), { style: "small" }),
+      cell: (record) =>
+        action("Resend", () => openDialog(ResendDialog, { topic, topicId, record }), { style: "small" }),
     },
   ];
 }
@@ -119,7 +124,7 @@ function columns(topic) {
  * @param {string} group
  * @param {Api.DeadLetterList} list
  */
-function letterTable(group, { topic, exists, letters, cursor }) {
+function letterTable(group, { topic, topicId, exists, letters, cursor }) {
   if (topic === null) {
     return emptyState(
       "The group has no dead-letter topic",
@@ -132,7 +137,7 @@ function letterTable(group, { topic, exists, letters, cursor }) {
     return notice("warning", "The dead-letter topic ", strong(null, text(topic)), " does not exist yet.");
   }
   if (letters.length > 0) {
-    return dataTable("Dead letters", columns(topic), letters);
+    return dataTable("Dead letters", columns(topic, topicId), letters);
   }
   return emptyState(cursor === null ? "No dead letters" : "This page has only records of other groups");
 }
@@ -155,10 +160,14 @@ export function DeadLetters({ group: { summary } }) {
       topic !== null &&
       div(
         "toolbar",
-        action("Redrive", () => openDialog(RedriveDialog, { group, topic, pendingOffsets: data.pendingOffsets }), {
-          icon: "send",
-          disabled: data.pendingOffsets === "0",
-        }),
+        action(
+          "Redrive",
+          () => openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }),
+          {
+            icon: "send",
+            disabled: data.pendingOffsets === "0",
+          },
+        ),
         span(null, `Up to ${count(data.pendingOffsets)} new in `, topicLink(topic)),
         checkbox("Also those that a redrive has handled", all, (checked) => {
           setAll(checked);

@@ -89,11 +89,16 @@ function membersNotice({ members }) {
   );
 }
 
-/** @param {{group: Api.GroupDetail, historyMs?: number}} props */
-export function ResetOffsetsDialog({ group, historyMs }) {
+/** @param {{group: Api.GroupDetail, historyMs?: number, initial?: {topic: string, partition: number, offset: string}}} props */
+export function ResetOffsetsDialog({ group, historyMs, initial }) {
   const [initialMs] = useState(historyMs ?? anHourAgo());
   const [timestampMs, timeControls] = useTimeField(initialMs);
-  const [fields, bind] = useFields({ to: historyMs ? "history" : "earliest", number: "0", topic: "", partitions: "" });
+  const [fields, bind] = useFields({
+    to: (initial && "offset") ?? (historyMs ? "history" : "earliest"),
+    number: initial?.offset ?? "0",
+    topic: initial?.topic ?? "",
+    partitions: String(initial?.partition ?? ""),
+  });
   const to = /** @type {ResetRequest["to"]} */ (fields.to);
   const byNumber = to === "offset" || to === "shift";
   const byTime = to === "time" || to === "history";
@@ -115,7 +120,11 @@ export function ResetOffsetsDialog({ group, historyMs }) {
     (fields.topic !== "" && !/^[\d\s,]*$/.test(fields.partitions) && "Enter the partitions as a list, such as 0,1,2.");
   const { data, error, loading } = usePreview("POST /groups/{group}/offset-reset", problem ? null : request);
   const run = async () => {
-    const { changes } = await call("POST /groups/{group}/offset-reset", { ...request, execute: true });
+    const { changes } = await call("POST /groups/{group}/offset-reset", {
+      ...request,
+      execute: true,
+      previewed: data?.changes ?? [],
+    });
     toast(`Reset the offsets of ${plural(changes.length, "partition")}.`);
   };
   return h(
@@ -152,7 +161,7 @@ export function ResetOffsetsDialog({ group, historyMs }) {
 export function DeleteGroupDialog({ group }) {
   const { id } = group.summary;
   const run = async () => {
-    await call("DELETE /groups/{group}", { group: id });
+    await call("DELETE /groups/{group}", { group: id, offsetsDigest: group.offsetsDigest });
     toast(`Deleted ${id}.`);
     navigate("groups");
   };

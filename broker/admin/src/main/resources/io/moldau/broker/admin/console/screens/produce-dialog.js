@@ -4,9 +4,12 @@ import { call } from "../lib/api.js";
 import { div } from "../lib/dom.js";
 import { count } from "../lib/format.js";
 import { useFields } from "../lib/hooks.js";
+import { storedOnce } from "../lib/idempotence.js";
+import { base64Of } from "../lib/payload.js";
 import { FORMATS, hasSchema, produceCommand } from "../lib/record-commands.js";
-import { checkbox, optionalNumber, parsePairs, selectField, textField } from "../ui/fields.js";
+import { checkbox, optionalNumber, selectField, textField } from "../ui/fields.js";
 import { ActionDialog, toast } from "../ui/overlays.js";
+import { useHeaderFields } from "./header-fields.js";
 
 /** @type {import("../ui/fields.js").Choices} */
 const ENCODINGS = Object.entries({ ...FORMATS, auto: "Topic's schema, or text" });
@@ -23,7 +26,7 @@ function confirmProduced({ topic, partition, offset }) {
  */
 function editable(data, lost) {
   const { decoded, schemaId, text } = data;
-  const bytes = data.base64 ?? toBase64(text ?? "");
+  const bytes = base64Of(data);
   if (decoded && decoded.format !== "json" && !decoded.truncated && !lost.test(decoded.text)) {
     const message = (decoded.format === "protobuf" && decoded.typeName) || "";
     return { content: decoded.text, encoding: decoded.format, schema: String(schemaId ?? ""), message, bytes };
@@ -31,11 +34,6 @@ function editable(data, lost) {
   return text === null || text === "" || lost.test(text)
     ? { content: bytes, encoding: "base64", schema: "", message: "", bytes }
     : { content: text, encoding: schemaId === null ? "auto" : "text", schema: "", message: "", bytes };
-}
-
-/** @param {string} text */
-function toBase64(text) {
-  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
 }
 
 /**
@@ -78,15 +76,13 @@ function newData(encoding, content, schema, messageType, original) {
 }
 
 /**
- * Returns true if a header survives as a `name=value` line.
- * @param {Api.RecordHeader} header
+ * @param {object} props
+ * @param {string} props.topic
+ * @param {string} props.topicId that of the topic that the page shows
+ * @param {Api.TopicRecord} [props.record] fills the form
+ * @param {() => void} props.onProduced
  */
-function isEditable({ key, value }) {
-  return /^[^=\s]+$/.test(key) && typeof value?.text === "string" && !/[\r\n]/.test(value.text);
-}
-
-/** @param {{topic: string, record?: Api.TopicRecord, onProduced: () => void}} props `record` fills the form */
-export function ProduceDialog({ topic, record, onProduced }) {
+export function ProduceDialog({ topic, topicId, record, onProduced }) {
   const key = record?.key ? editable(record.key, /[\r\n]/) : null;
   const value = record?.value ? editable(record.value, /\r/) : null;
   const [fields, bind] = useFields({
@@ -99,18 +95,9 @@ export function ProduceDialog({ topic, record, onProduced }) {
     valueEncoding: value?.encoding ?? (record ? "null" : "auto"),
     valueSchema: value?.schema ?? "",
     valueMessage: value?.message ?? "",
-    headers: (record?.headers ?? [])
-      .filter(isEditable)
-      .map((header) => `${header.key}=${header.value?.text}`)
-      .join("\n"),
   });
-  const [keepOthers, setKeepOthers] = useState(true);
+  const { headers, controls: headerControls } = useHeaderFields(record?.headers ?? []);
   const [acceptsGuess, setAcceptsGuess] = useState(false);
-  const others = (record?.headers ?? []).filter((header) => !isEditable(header));
-  const kept = (keepOthers ? others : []).map((header) => ({
-    key: header.key,
-    value: header.value && { text: header.value.text, base64: header.value.base64 },
-  }));
   const hasKey = fields.key !== "" || record?.key?.sizeBytes === 0;
   // The record's producer may have another partitioner, as librdkafka has.
   const hasSameKey =
@@ -125,7 +112,7 @@ export function ProduceDialog({ topic, record, onProduced }) {
     partition: optionalNumber(fields.partition) ?? formerPartition,
     key: hasKey ? newData(fields.keyEncoding, fields.key, fields.keySchema, fields.keyMessage, key) : null,
     value: newData(fields.valueEncoding, fields.value, fields.valueSchema, fields.valueMessage, value),
-    headers: [...parsePairs(fields.headers).map(([name, text]) => ({ key: name, value: { text } })), ...kept],
+    headers,
   };
   const guesses = /** @type {const} */ (["key", "value"]).flatMap((part) => {
     const decoded = record?.[part]?.decoded;
@@ -134,10 +121,10 @@ export function ProduceDialog({ topic, record, onProduced }) {
       : [];
   });
   const disabled = guesses.length > 0 && !acceptsGuess;
-  const run = async () => {
-    confirmProduced(await call("POST /topics/{topic}/records", request));
+  const run = storedOnce(topic, async (idempotenceToken) => {
+    confirmProduced(await call("POST /topics/{topic}/records", { ...request, topicId, idempotenceToken }));
     onProduced();
-  };
+  });
   /**
    * @param {"key" | "value"} part
    * @param {string} label
@@ -168,17 +155,12 @@ export function ProduceDialog({ topic, record, onProduced }) {
       selectField("Value encoding", bind("valueEncoding"), [...ENCODINGS, ["null", "Null"]]),
     ),
     schemaFields("value", "Value"),
-    div(
-      "field-row uneven",
-      textField("Headers", bind("headers"), { type: "lines", hint: "One name=value per line." }),
-      textField("Partition", bind("partition"), {
-        type: "number",
-        min: 0,
-        placeholder: formerPartition === null ? "By key" : `${formerPartition}, as before`,
-      }),
-    ),
+    headerControls,
+    textField("Partition", bind("partition"), {
+      type: "number",
+      min: 0,
+      placeholder: formerPartition === null ? "By key" : `${formerPartition}, as before`,
+    }),
     guesses.length > 0 && checkbox(`Encode ${guesses.join(" and ")}, which is a guess`, acceptsGuess, setAcceptsGuess),
-    others.length > 0 &&
-      checkbox(`Also copy the headers that are not one line of text (${others.length})`, keepOthers, setKeepOthers),
   );
 }

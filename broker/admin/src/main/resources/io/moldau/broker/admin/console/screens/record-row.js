@@ -15,6 +15,7 @@ import { ResendDialog } from "./resend-dialog.js";
 
 /** @typedef {object} RecordProps
  * @property {string} topic
+ * @property {string} topicId
  * @property {Api.TopicRecord} record
  * @property {Pick<import("../lib/record-commands.js").Query, "keyFormat" | "valueFormat">} formats
  * @property {boolean} open
@@ -125,7 +126,7 @@ function Payload({ name, data }) {
 }
 
 /** @param {RecordProps} props */
-function RecordDetail({ topic, record: listed, formats, onProduced }) {
+function RecordDetail({ topic, topicId, record: listed, formats, onProduced }) {
   const [loaded, setRecord] = useState(/** @type {Api.TopicRecord | null} */ (null));
   const record = loaded ?? listed;
   const [error, setError] = useState(/** @type {import("../lib/api.js").ApiError | null} */ (null));
@@ -175,11 +176,11 @@ function RecordDetail({ topic, record: listed, formats, onProduced }) {
       ),
       div(
         "badges",
-        action("Resend", () => openDialog(ResendDialog, { topic, record, onProduced }), {
+        action("Resend", () => openDialog(ResendDialog, { topic, topicId, record, onProduced }), {
           icon: "send",
           style: "small",
         }),
-        action("Edit a copy", () => openDialog(ProduceDialog, { topic, record, onProduced }), {
+        action("Edit a copy", () => openDialog(ProduceDialog, { topic, topicId, record, onProduced }), {
           icon: "edit",
           style: "small",
           disabled: isTruncated,

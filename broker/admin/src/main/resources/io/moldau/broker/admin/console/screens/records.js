@@ -182,7 +182,7 @@ function RecordList({ topic }) {
     const open = idOf(record) === fields.open;
     const onToggle = () => bind("open").onValue(open ? "" : idOf(record));
     const key = `${idOf(record)} ${JSON.stringify(formats)} ${revision}`;
-    return h(RecordRow, { key, topic: topic.name, record, formats, open, onToggle, onProduced });
+    return h(RecordRow, { key, topic: topic.name, topicId: topic.id, record, formats, open, onToggle, onProduced });
   };
   /**
    * @param {"keyFormat" | "valueFormat"} name
@@ -241,7 +241,7 @@ function RecordList({ topic }) {
         action("Export", () => openDialog(ExportDialog, { query }), {
           icon: "download",
         }),
-        action("Produce", () => openDialog(ProduceDialog, { topic: topic.name, onProduced }), {
+        action("Produce", () => openDialog(ProduceDialog, { topic: topic.name, topicId: topic.id, onProduced }), {
           icon: "send",
           style: "primary",
         }),

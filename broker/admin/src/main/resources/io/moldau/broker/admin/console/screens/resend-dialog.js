@@ -4,6 +4,7 @@ import { call } from "../lib/api.js";
 import { div, p, strong } from "../lib/dom.js";
 import { count } from "../lib/format.js";
 import { useApi, useFields } from "../lib/hooks.js";
+import { storedOnce } from "../lib/idempotence.js";
 import { moldau } from "../lib/shell.js";
 import { checkbox, optionalNumber, textField } from "../ui/fields.js";
 import { ActionDialog, toast } from "../ui/overlays.js";
@@ -63,10 +64,11 @@ function resendCommand(from, toTopic, toPartition) {
 /**
  * @param {object} props
  * @param {string} props.topic
+ * @param {string | null} props.topicId that of the topic from which the record was read
  * @param {{partition: number, offset: string, transaction?: string | null}} props.record
  * @param {() => void} [props.onProduced]
  */
-export function ResendDialog({ topic, record, onProduced }) {
+export function ResendDialog({ topic, topicId, record, onProduced }) {
   const stored = { topic, partition: record.partition, offset: record.offset };
   const { data: plan, error } = useApi("GET /topics/{topic}/resend", stored, PLAN_REFRESH_MS);
   const [verbatim, setVerbatim] = useState(false);
@@ -80,11 +82,18 @@ export function ResendDialog({ topic, record, onProduced }) {
   const defaultPartition = toTopic === from.topic ? from.partition : null;
   const toPartition = optionalNumber(fields.toPartition) ?? defaultPartition;
   const isKnown = verbatim || plan !== null;
-  const run = async () => {
-    const sent = await call("POST /topics/{topic}/resend", { ...stored, toTopic, toPartition, verbatim: !letter });
+  const run = storedOnce(toTopic, async (idempotenceToken) => {
+    const sent = await call("POST /topics/{topic}/resend", {
+      ...stored,
+      topicId,
+      toTopic,
+      toPartition,
+      verbatim: !letter,
+      idempotenceToken,
+    });
     toast(`Produced to ${sent.topic}, partition ${sent.partition}, at offset ${count(sent.offset)}.`);
     onProduced?.();
-  };
+  });
   return h(
     ActionDialog,
     {

@@ -2,10 +2,13 @@ import { Fragment, h } from "preact";
 import { a, div, li, p, pre, span, ul } from "../lib/dom.js";
 import { count } from "../lib/format.js";
 import { useApi, useFields } from "../lib/hooks.js";
+import { permitted } from "../lib/permissions.js";
 import { href } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
 import { filterSelect } from "../ui/fields.js";
+import { openDialog } from "../ui/overlays.js";
 import {
+  action,
   badge,
   CopyButton,
   commandLine,
@@ -19,6 +22,7 @@ import {
 } from "../ui/parts.js";
 import { dataTable, serverList } from "../ui/table.js";
 import { ago, escaped, mono, muted, text } from "../ui/text.js";
+import { RegisterSchemaDialog } from "./schema-dialog.js";
 
 /** The table of a subject shows this many of its newest versions. */
 const VERSIONS_SHOWN = 100;
@@ -38,7 +42,16 @@ function subjectLink(subject, version) {
 
 export function SubjectsScreen() {
   const { data, error } = useApi("GET /schemas", { limit: 0 });
-  const header = h(PageHeader, { title: "Schemas" });
+  const header = h(
+    PageHeader,
+    { title: "Schemas" },
+    data &&
+      permitted(
+        "POST /registry",
+        {},
+        action("Register a schema", () => openDialog(RegisterSchemaDialog, {}), { icon: "plus", style: "primary" }),
+      ),
+  );
   if (!data) {
     const isOff = error?.status === 404;
     return h(
@@ -71,7 +84,7 @@ export function SubjectsScreen() {
       ],
       empty: emptyState(
         "No schemas yet",
-        p(null, "A subject appears when a serializer or a command registers a schema."),
+        p(null, "A subject appears when you, a serializer or a command register a schema."),
       ),
       command: "moldau schemas list",
     }),
@@ -143,7 +156,17 @@ function SchemaText({ detail }) {
 /** @param {{subject: string, version: string | undefined}} props */
 export function SubjectScreen({ subject, version }) {
   const { data, error } = useApi("GET /schemas/{subject}", { subject, version: version ? Number(version) : null });
-  const header = h(PageHeader, { title: subject, parent: ["Schemas", href("schemas")] });
+  const topic = /^([\w.-]+)-(key|value)$/.exec(subject)?.[1];
+  const header = h(
+    PageHeader,
+    { title: subject, parent: ["Schemas", href("schemas")] },
+    data &&
+      permitted(
+        "POST /registry",
+        topic === undefined ? {} : { topic },
+        action("New version", () => openDialog(RegisterSchemaDialog, { from: data }), { icon: "plus" }),
+      ),
+  );
   if (!data) {
     return h(Fragment, null, header, errorNotice(error) ?? placeholder());
   }

@@ -4,13 +4,21 @@ import { call } from "../lib/api.js";
 import { div, p, strong } from "../lib/dom.js";
 import { bytes, duration, plural } from "../lib/format.js";
 import { useApi, useFields } from "../lib/hooks.js";
+import { usePermissions } from "../lib/permissions.js";
 import { navigate } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
 import { checkbox, optionalNumber, parsePairs, selectField, textField } from "../ui/fields.js";
 import { ActionDialog, openDialog, toast } from "../ui/overlays.js";
-import { notice } from "../ui/parts.js";
+import { errorNotice, notice } from "../ui/parts.js";
 import { text } from "../ui/text.js";
+import { useSettingChange } from "./setting-change.js";
 import { readableSetting } from "./setting-values.js";
+
+/** @param {[string, string]} setting */
+function meaning([name, value]) {
+  const readable = readableSetting(name, value.trim());
+  return readable && div(null, text(name), " is ", strong(null, readable), ".");
+}
 
 export function CreateTopicDialog() {
   const [{ name, partitions, replicas, settings }, bind] = useFields({
@@ -51,7 +59,7 @@ export function CreateTopicDialog() {
     textField("Settings", bind("settings"), {
       type: "lines",
       placeholder: "retention.ms=86400000",
-      hint: "One name=value per line.",
+      hint: ["One name=value per line. A duration or size can have a unit, as in 7d or 10GiB.", configs.map(meaning)],
     }),
   );
 }
@@ -60,7 +68,7 @@ export function CreateTopicDialog() {
 export function AddPartitionsDialog({ topic }) {
   const [{ total }, bind] = useFields({ total: String(topic.partitions + 1) });
   const run = async () => {
-    await call("POST /topics/{topic}/partitions", { topic: topic.name, count: Number(total) });
+    await call("POST /topics/{topic}/partitions", { topic: topic.name, topicId: topic.id, count: Number(total) });
     toast(`${topic.name} has ${plural(Number(total), "partition")}.`);
   };
   return h(
@@ -79,42 +87,51 @@ export function AddPartitionsDialog({ topic }) {
   );
 }
 
-/** @param {{topic: string, setting: Api.TopicConfig}} props */
-export function EditSettingDialog({ topic, setting }) {
+/** @param {{topic: Api.TopicSummary, setting: Api.TopicConfig}} props */
+export function EditSettingDialog({ topic: { name: topic, id: topicId }, setting }) {
   const [{ value }, bind] = useFields({ value: setting.value ?? "" });
   const [reset, setReset] = useState(false);
   const { name } = setting;
-  const inherited = setting.synonyms.find((synonym) => synonym.source !== "dynamic_topic_config")?.value;
+  const change = useSettingChange({ topic, topicId }, setting, reset ? null : value);
   const run = async () => {
-    await call("PATCH /topics/{topic}/configs", reset ? { topic, reset: [name] } : { topic, set: { [name]: value } });
+    await call("PATCH /topics/{topic}/configs", { topic, topicId, ...change.request });
     toast(`${reset ? "Reset" : "Changed"} ${name}.`);
   };
   const command = moldau("topics alter", [topic], reset ? { "--delete-config": name } : { "-c": `${name}=${value}` });
   return h(
     ActionDialog,
-    { title: name, submit: "Save", command, run },
+    { title: name, submit: "Save", command, run, ...change.dialog },
     setting.documentation && p("muted", setting.documentation),
-    textField("Value", bind("value"), {
-      disabled: reset,
-      hint: readableSetting(name, value) ?? `Type: ${setting.type}`,
-    }),
-    setting.source === "dynamic_topic_config" &&
-      checkbox(`Remove the override${inherited ? ` and use ${inherited}` : ""}`, reset, setReset),
+    textField("Value", bind("value"), { disabled: reset, hint: change.hint }),
+    setting.source === "dynamic_topic_config" && checkbox("Remove the override", reset, setReset),
+    change.preview,
   );
 }
 
 /** @param {{topic: Api.TopicSummary}} props */
 export function DeleteTopicDialog({ topic: { name, id, partitions, sizeBytes } }) {
   const groups = useApi("GET /groups", { topic: name, limit: 1 }).data?.total;
-  const retentionMs = useApi("GET /trash/{topic}/retention", { topic: name }).data?.retentionMs;
+  const trash = useApi("GET /trash/{topic}/retention", { topic: name });
+  const retentionMs = trash.data?.retentionMs;
+  const mayUndo = usePermissions({ topic: name })("POST /trash/{topic}/restore");
   const run = async () => {
-    await call("DELETE /topics/{topic}", { topic: name });
-    toast(`Deleted ${name}.`, retentionMs ? ["Undo", () => openDialog(RestoreTopicDialog, { name, id })] : undefined);
+    await call("DELETE /topics/{topic}", { topic: name, topicId: id });
+    toast(
+      `Deleted ${name}.`,
+      retentionMs && mayUndo ? ["Undo", () => openDialog(RestoreTopicDialog, { name, id })] : undefined,
+    );
     navigate("topics");
   };
   return h(
     ActionDialog,
-    { title: "Delete the topic", submit: "Delete", confirm: name, command: moldau("topics delete", [name]), run },
+    {
+      title: "Delete the topic",
+      submit: "Delete",
+      confirm: name,
+      disabled: retentionMs === undefined,
+      command: moldau("topics delete", [name]),
+      run,
+    },
     p(
       null,
       "This deletes ",
@@ -123,6 +140,7 @@ export function DeleteTopicDialog({ topic: { name, id, partitions, sizeBytes } }
       sizeBytes ? `, ${bytes(sizeBytes)} of records` : "",
       groups ? ` and the offsets of ${plural(groups, "group")}.` : ".",
     ),
+    errorNotice(trash.error),
     retentionMs === 0 && notice("critical", "This cannot be undone."),
     retentionMs
       ? notice(

@@ -106,7 +106,7 @@ function Settings({ topic }) {
             iconAction(
               "edit",
               `Edit ${setting.name}`,
-              () => openDialog(EditSettingDialog, { topic: topic.name, setting }),
+              () => openDialog(EditSettingDialog, { topic, setting }),
               setting.readOnly,
             ),
           ),
@@ -289,7 +289,7 @@ export function TopicScreen({ topic: name, tab }) {
               ([key, , route]) => may(route) && (topic.remoteBytes !== null || !TIERED_TABS.includes(key)),
             ).map(([key]) => [key, words(key), href("topics", name, key)]),
           ),
-          h(TABS.find(([key]) => key === tab)?.[1] ?? Partitions, { topic }),
+          h(TABS.find(([key]) => key === tab)?.[1] ?? Partitions, { key: topic.id, topic }),
         ]
       : !error && placeholder(),
   );

@@ -72,6 +72,7 @@ export function TrimDialog({ topic }) {
   /** @type {TrimRequest} */
   const request = {
     topic: topic.name,
+    topicId: topic.id,
     before,
     offset: before === "offset" ? fields.offset.replaceAll(/[,\s]/g, "") : null,
     timestampMs: before === "time" ? timestampMs : null,
@@ -82,7 +83,11 @@ export function TrimDialog({ topic }) {
     (before === "time" && timestampMs === null && "Enter a valid time.");
   const { data, error, loading } = usePreview("POST /topics/{topic}/trim", problem ? null : request);
   const run = async () => {
-    const { partitions } = await call("POST /topics/{topic}/trim", { ...request, execute: true });
+    const { partitions } = await call("POST /topics/{topic}/trim", {
+      ...request,
+      execute: true,
+      previewed: data?.partitions ?? [],
+    });
     toast(`Deleted ${plural(Number(deleted(partitions)), "offset")} of ${topic.name}.`);
   };
   return h(
@@ -107,7 +112,7 @@ export function TrimDialog({ topic }) {
     notice(
       "critical",
       "This cannot be undone, and the records do not go to the trash. ",
-      before === "end" && "Records that arrive before you confirm are deleted too.",
+      before === "end" && "Records that arrive after this preview are kept.",
     ),
   );
 }

@@ -16,6 +16,7 @@ import { icon } from "./icons.js";
  * @property {string} [pattern]
  * @property {string} [autocomplete]
  * @property {number} [min]
+ * @property {number} [rows]
  * @property {boolean} [required]
  * @property {boolean} [disabled]
  */
@@ -56,7 +57,7 @@ export function textField(name, binding, { type = "text", hint, ...attributes } 
         ...attributes,
       };
       return type === "lines"
-        ? textarea({ ...all, rows: 4 })
+        ? textarea({ rows: 4, ...all })
         : input({ ...all, type, step: type === "datetime-local" ? 1 : undefined });
     },
   });

@@ -1,11 +1,12 @@
 // Modal dialogs and the messages that confirm an action.
 import { Fragment, h } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { refreshAll, toApiError } from "../lib/api.js";
-import { button, dialog, div, footer, form, h2, header, p, span } from "../lib/dom.js";
+import { ApiError, refreshAll, toApiError } from "../lib/api.js";
+import { button, dialog, div, fieldset, footer, form, h2, header, p, span } from "../lib/dom.js";
 import { textField } from "./fields.js";
 import { icon } from "./icons.js";
-import { action, commandLine, errorNotice, iconAction } from "./parts.js";
+import { action, commandLine, errorNotice, iconAction, notice } from "./parts.js";
+import { StaleNotice } from "./stale-notice.js";
 import { escaped, text } from "./text.js";
 
 /** @typedef {import("../lib/dom.js").Children} Children */
@@ -30,7 +31,9 @@ export function openDialog(component, props) {
 }
 
 export function closeDialog() {
-  document.querySelector("dialog")?.close(); // Returns the focus to where it was.
+  /** @type {HTMLDialogElement | null} */
+  const open = document.querySelector("dialog:not(.login)");
+  open?.close(); // Returns the focus to where it was.
   setDialog(null);
 }
 
@@ -92,7 +95,11 @@ export function Modal({ label, kind = "", children }) {
     const first = element.current?.querySelector("input:enabled, select, textarea");
     first?.focus();
   }, []);
-  return dialog({ ref: element, class: kind, "aria-label": label, onCancel: closeDialog }, children);
+  return dialog(
+    { ref: element, class: kind, "aria-label": label, onCancel: closeDialog },
+    h(StaleNotice, null),
+    children,
+  );
 }
 
 /**
@@ -100,24 +107,39 @@ export function Modal({ label, kind = "", children }) {
  * @property {string} title
  * @property {string} submit the label of the button
  * @property {string | null} command the command line that does the same, if there is one
- * @property {() => Promise<unknown>} run
+ * @property {() => Promise<unknown>} run must take effect once, however often it is called
  * @property {string} [confirm] the name that the user must type, for an action that destroys data
  * @property {boolean} [disabled]
  * @property {boolean} [wide]
+ * @property {Children} [progress] what changes while the action runs
  * @property {Children} [children]
  */
 
 /**
+ * Returns true if the action may have taken effect although it has failed.
+ * @param {unknown} thrown
+ */
+function isUnconfirmed(thrown) {
+  return thrown instanceof ApiError && (thrown.status === 0 || thrown.status >= 500);
+}
+
+/**
  * A form that performs one action. It stays open and shows the error if the action fails.
+ *
+ * From the click on, it keeps what it showed then. If the outcome is unknown, it stays that way, and the
+ * button repeats the same action: a newer preview would be that of a second change.
  * @param {ActionProps} props
  */
-export function ActionDialog({ title, submit, command, run, confirm, disabled, wide, children }) {
+export function ActionDialog(props) {
+  const [unconfirmed, setUnconfirmed] = useState(/** @type {ActionProps | null} */ (null));
+  const [running, setRunning] = useState(/** @type {ActionProps | null} */ (null));
+  const shown = unconfirmed ?? running ?? props;
+  const { title, submit, command, run, confirm, disabled, wide, children } = shown;
   const [typed, setTyped] = useState("");
-  const [busy, setBusy] = useState(false);
-  const [error, setError] = useState(/** @type {import("../lib/api.js").ApiError | null} */ (null));
+  const [error, setError] = useState(/** @type {ApiError | null} */ (null));
   // A name with control characters cannot be typed.
   const expected = confirm?.replace(/[\p{Cc}\p{Cf}]/gu, "").trim() || (confirm === undefined ? undefined : "delete");
-  const isReady = !busy && !disabled && (expected === undefined || typed.trim() === expected);
+  const isReady = !running && !disabled && (expected === undefined || typed.trim() === expected);
 
   /** @param {Event} event */
   const onSubmit = async (event) => {
@@ -126,18 +148,21 @@ export function ActionDialog({ title, submit, command, run, confirm, disabled, w
       return;
     }
     const opened = dialogCount;
-    setBusy(true);
+    setRunning(shown);
     setError(null);
     try {
       await run();
       if (opened === dialogCount) {
         closeDialog();
       }
-      refreshAll();
     } catch (thrown) {
       setError(toApiError(thrown));
-      setBusy(false);
+      setRunning(null);
+      if (isUnconfirmed(thrown)) {
+        setUnconfirmed(shown);
+      }
     }
+    refreshAll();
   };
 
   return h(
@@ -148,7 +173,7 @@ export function ActionDialog({ title, submit, command, run, confirm, disabled, w
       header(null, h2(null, title), iconAction("close", "Close", closeDialog)),
       div(
         "dialog-body",
-        children,
+        fieldset({ class: "dialog-fields", disabled: shown !== props }, children),
         expected !== undefined &&
           textField(
             "Name",
@@ -157,6 +182,8 @@ export function ActionDialog({ title, submit, command, run, confirm, disabled, w
           ),
         command && commandLine(command),
         errorNotice(error),
+        unconfirmed && notice("info", `"${submit}" sends the same request again, which takes effect at most once.`),
+        props.progress,
       ),
       footer(
         null,
