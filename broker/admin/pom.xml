@@ -16,6 +16,8 @@
     <dependency><groupId>io.moldau</groupId><artifactId>broker-monitoring</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-admin-api</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-records</artifactId></dependency>
+    <!-- Parses the records of a produce request without a tree. -->
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <!-- The HTTP server. gRPC needs the same codec. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
   </dependencies>

@@ -24,7 +24,7 @@ public enum MemoryUse {
     COMPACTION,
     /// Batches that are copied to the heap for dead letters.
     RECORD_COPIES,
-    /// The bodies and responses of the admin endpoint and the schema registry.
+    /// The bodies and responses of all HTTP ports.
     HTTP,
     /// The schemas that the registry parses and compares.
     SCHEMA_PARSING,

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.streams.StreamsTestMember;
 import io.moldau.broker.app.InProcessNodes;
+import io.moldau.broker.app.RestTestClient;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.broker.metrics.LabelKind;
 import io.moldau.env.Clock;
@@ -70,6 +71,8 @@ class MetricsDocumentTest {
                         Files.createDirectory(directory.resolve("store")).toUri().toString(),
                         "schema.registry.listen",
                         "127.0.0.1:0",
+                        "http.produce.listen",
+                        "127.0.0.1:0",
                         "audit.log.file",
                         directory.resolve("audit.jsonl").toString(),
                         "offsets.retention.check.interval.ms",
@@ -121,6 +124,7 @@ class MetricsDocumentTest {
             }
             // A failed request gives both request metrics of the registry a series.
             node.api(1).send("GET", "/api/v1/registry?target=/schemas/ids/1", "");
+            RestTestClient.of(node.node(1)).v2("json", "orders", ""); // Likewise.
             node.commands().run("cluster upgrade status"); // Probes the idle disk.
             // Offsets are reported as expiring during the last day of their retention.
             clock.aheadMs().set(TimeUnit.HOURS.toMillis(6 * 24 + 12));

@@ -55,6 +55,7 @@ class NodeExposureIT {
                 node.file("WORK/server.properties"),
                 """
                 schema.registry.listen=127.0.0.1:8081
+                http.produce.listen=127.0.0.1:8082
                 remote.storage.url=%s
                 backup.key.file=%s
                 """

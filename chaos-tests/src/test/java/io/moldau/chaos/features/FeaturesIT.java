@@ -12,6 +12,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.chaos.run.BrokerProcess;
 import io.moldau.chaos.run.CliInvocation;
 import io.moldau.chaos.run.ClusterProcess;
+import io.moldau.chaos.run.RestProducer;
 import io.moldau.cli.CommandResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,7 @@ class FeaturesIT {
                         3,
                         "balancer.interval.ms=500",
                         "schema.registry.listen=127.0.0.1:0",
+                        RestProducer.SETTING,
                         "topic.trash.retention.ms=86400000",
                         "offsets.topic.num.partitions=3",
                         "transaction.state.log.num.partitions=3",
@@ -162,6 +164,23 @@ class FeaturesIT {
                         CommandResult.of("topics invalid-producers -b " + cluster.bootstrap())
                                 .assertSuccess())
                 .contains("checked", "does not start with a schema id");
+    }
+
+    @Test
+    void anyNodeProducesOverHttpToThePartitionsOfAll() throws Exception {
+        view.create(new NewTopic("posted", 3, (short) 3));
+
+        try (var rest = new RestProducer(cluster.node(1))) {
+            var response =
+                    rest.send(
+                            "posted",
+                            """
+                            {"partition":0,"value":0},{"partition":1,"value":1},{"partition":2,"value":2}
+                            """);
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        }
+
+        assertThat(read("posted", 3)).containsExactlyInAnyOrder("0", "1", "2");
     }
 
     @Test

@@ -36,7 +36,7 @@ public final class AllowedHosts {
     private final Set<String> names;
     private final boolean configured;
 
-    /// Most clients of a registry send the same header.
+    /// Most clients of a service send the same header.
     private volatile String lastAccepted = "localhost";
 
     /// @param own the host names in the node's settings
@@ -93,11 +93,11 @@ public final class AllowedHosts {
         return namesOf(exchange).allMatch(host -> accepts(host, isPublic));
     }
 
-    /// Checks a request to a schema registry that has neither a login nor TLS. Its clients use the
-    /// names of services, which the admin endpoint's setting must not exclude. A browser needs a
-    /// known name on every address, because it could change schemas. A private name does not admit
-    /// it to a loopback address, because the local network may resolve that name.
-    public boolean acceptsRegistryRequest(HttpExchange exchange) {
+    /// Checks a request to a port for applications that has neither a login nor TLS. Its clients
+    /// use the names of services, which the admin endpoint's setting must not exclude. A browser
+    /// needs a known name on every address, because it could change data. A private name does not
+    /// admit it to a loopback address, because the local network may resolve that name.
+    public boolean acceptsServiceRequest(HttpExchange exchange) {
         var headers = exchange.headers();
         boolean isLoopback = exchange.local().getAddress().isLoopbackAddress();
         boolean isBrowser =
@@ -107,10 +107,10 @@ public final class AllowedHosts {
         }
         return (!isBrowser && !isLoopback && !configured)
                 || namesOf(exchange)
-                        .allMatch(host -> host.equals(lastAccepted) || acceptsForRegistry(host));
+                        .allMatch(host -> host.equals(lastAccepted) || acceptsForService(host));
     }
 
-    private boolean acceptsForRegistry(String header) {
+    private boolean acceptsForService(String header) {
         boolean isKnown =
                 PRIVATE_NAME.matcher(normalized(header)).matches() || accepts(header, false);
         if (isKnown) {

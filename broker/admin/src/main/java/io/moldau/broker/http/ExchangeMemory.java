@@ -45,6 +45,15 @@ public final class ExchangeMemory implements AutoCloseable {
         await(bodyBytes + otherBytes);
     }
 
+    /// Releases what was reserved for a body of unknown length, and is not needed.
+    void onBodyRead(long length) {
+        long bytes = HEAP_PER_BODY_BYTE * length;
+        if (bytes < bodyBytes && reservation != null) {
+            bodyBytes = bytes;
+            resize(bodyBytes + otherBytes);
+        }
+    }
+
     /// Waits for memory that the response has not allocated yet, in place of that of the body.
     ///
     /// @throws MemoryShortageException after a timeout

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 /// need a pool of its own, or compete with the node's clients.
 @NullMarked
 final class HeapReads extends DefaultMaxMessagesRecvByteBufAllocator {
-    private static final int READ_BYTES = 8 << 10;
+    private static final int READ_BYTES = HttpMemory.UNCOUNTED_BYTES;
 
     @Override
     public ExtendedHandle newHandle() {

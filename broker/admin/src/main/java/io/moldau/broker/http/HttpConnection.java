@@ -342,6 +342,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         receive(current, bytesMax);
         var body = current.received.toByteArray();
         current.received = new ByteArrayOutputStream(0);
+        current.memory.onBodyRead(body.length);
         return body.length > bytesMax ? Arrays.copyOf(body, bytesMax) : body;
     }
 

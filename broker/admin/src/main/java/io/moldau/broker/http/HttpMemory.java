@@ -4,8 +4,8 @@ import io.moldau.env.FairMemory;
 import io.moldau.env.MemoryAccount;
 import org.jspecify.annotations.NullMarked;
 
-/// The memory of a node's requests to the admin API and the schema registry, on all ports. Small
-/// requests have a part of their own, so that they never wait behind large ones. Thread-safe.
+/// The memory of a node's requests over HTTP, and to the admin API on all ports. Small requests
+/// have a part of their own, so that they never wait behind large ones. Thread-safe.
 ///
 /// @param heads for large headers, whose buffer a connection keeps
 @NullMarked

@@ -6,7 +6,6 @@ import io.moldau.broker.config.definition.GroupSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.NetworkSettings;
 import io.moldau.broker.config.definition.NodeSettings;
-import io.moldau.broker.config.definition.SchemaRegistrySettings;
 import io.moldau.broker.config.definition.SettingTable;
 import io.moldau.broker.config.definition.SettingValidators;
 import io.moldau.broker.config.definition.TopicSetting;
@@ -119,8 +118,10 @@ public final class BrokerConfig extends SettingValues {
             cluster.admin()
                     .ifPresent(admin -> ports.add(ClusterSettings.ADMIN_LISTEN.name(), admin));
         }
-        RegistryEndpoint.addressIn(this)
-                .ifPresent(registry -> ports.add(SchemaRegistrySettings.LISTEN.name(), registry));
+        for (var service : HttpEndpoint.Service.values()) {
+            service.addressIn(this)
+                    .ifPresent(address -> ports.add(service.listenSetting(), address));
+        }
     }
 
     /// Validates the constraints that involve several settings.

@@ -7,6 +7,7 @@ import io.moldau.broker.config.definition.CleanerSettings;
 import io.moldau.broker.config.definition.ClusterSettings;
 import io.moldau.broker.config.definition.DiskSettings;
 import io.moldau.broker.config.definition.GroupSettings;
+import io.moldau.broker.config.definition.HttpProduceSettings;
 import io.moldau.broker.config.definition.LimitSettings;
 import io.moldau.broker.config.definition.LogSettings;
 import io.moldau.broker.config.definition.MetricsSettings;
@@ -99,6 +100,7 @@ final class SettingsDocument {
         broker(text, "SASL", SaslSettings.ALL);
         broker(text, "Delegation tokens", TokenSettings.ALL);
         broker(text, "Schema registry", SchemaRegistrySettings.ALL);
+        broker(text, "Produce over HTTP", HttpProduceSettings.ALL);
         broker(text, "Object store", ObjectStoreSettings.DOCUMENTED);
         text.append(
                 """

@@ -22,6 +22,7 @@ import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.MetricsReport;
 import io.moldau.broker.admin.cluster.ReportCache;
 import io.moldau.broker.admin.records.LocalStrays;
+import io.moldau.broker.admin.records.RecordCodecs;
 import io.moldau.broker.admin.report.GroupProgressReporter;
 import io.moldau.broker.admin.report.GroupReporter;
 import io.moldau.broker.admin.report.NodeReporter;
@@ -137,6 +138,10 @@ final class AdminApi implements RouteSecurity {
                         () ->
                                 new AdminNodesService(node.quorum()::image, this::localNode)
                                         .bindService());
+    }
+
+    RecordCodecs newCodecs() {
+        return new RecordCodecs(node.config(), registry);
     }
 
     HttpApi httpApi() {

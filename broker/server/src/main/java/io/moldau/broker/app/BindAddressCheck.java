@@ -3,7 +3,7 @@ package io.moldau.broker.app;
 import static java.util.stream.Collectors.joining;
 
 import io.moldau.broker.config.BrokerConfig;
-import io.moldau.broker.config.RegistryEndpoint;
+import io.moldau.broker.config.HttpEndpoint;
 import io.moldau.env.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -47,9 +47,10 @@ final class BindAddressCheck {
         config.listeners().forEach(spec -> hosts.put("listener " + spec.name(), spec.host()));
         hosts.put("cluster.listen", config.cluster().listen().host());
         config.cluster().admin().ifPresent(admin -> hosts.put("admin.listen", admin.host()));
-        RegistryEndpoint.of(config)
-                .ifPresent(
-                        registry -> hosts.put("schema.registry.listen", registry.listen().host()));
+        for (var service : HttpEndpoint.Service.values()) {
+            service.endpointIn(config)
+                    .ifPresent(port -> hosts.put(service.listenSetting(), port.listen().host()));
+        }
         return hosts;
     }
 

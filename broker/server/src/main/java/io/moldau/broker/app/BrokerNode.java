@@ -20,7 +20,7 @@ import io.moldau.broker.app.remote.AwsConventions;
 import io.moldau.broker.app.remote.ObjectStoreSetup;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ConfigService;
-import io.moldau.broker.config.RegistryEndpoint;
+import io.moldau.broker.config.HttpEndpoint;
 import io.moldau.broker.config.definition.TransactionSettings;
 import io.moldau.broker.kafkaimport.ImportException;
 import io.moldau.broker.kafkaimport.ImportLoader;
@@ -89,6 +89,7 @@ public final class BrokerNode implements AutoCloseable {
     private AdminEndpoint admin;
     private AdminApi adminApi;
     private Optional<String> registryUrl = Optional.empty();
+    private Optional<String> httpProduceUrl = Optional.empty();
     private AccessPlugins accessPlugins;
     private AuditSubsystem audit;
     private BalancerSubsystem balancer;
@@ -254,8 +255,14 @@ public final class BrokerNode implements AutoCloseable {
         register(node, directories, replicas.logManager(), report);
 
         var registry =
-                RegistryEndpoint.of(config).map(endpoint -> new SchemaRegistryPort(node, endpoint));
+                HttpEndpoint.Service.REGISTRY
+                        .endpointIn(config)
+                        .map(endpoint -> new SchemaRegistryPort(node, endpoint));
         registry.ifPresent(this::add);
+        var httpProduce =
+                HttpEndpoint.Service.PRODUCE
+                        .endpointIn(config)
+                        .map(endpoint -> add(new HttpProducePort(node, endpoint)));
         var monitoring = new Monitoring(List.copyOf(subsystems));
         adminApi =
                 new AdminApi(
@@ -276,6 +283,7 @@ public final class BrokerNode implements AutoCloseable {
                         registry.isPresent() ? registry.get().api() : null);
         membership.link().ifPresent(adminApi::connect);
         registryUrl = registry.map(port -> port.open(security, adminApi, admin));
+        httpProduceUrl = httpProduce.map(port -> port.open(security, adminApi, admin));
         monitoring.start(node, admin, adminApi);
     }
 
@@ -674,6 +682,11 @@ public final class BrokerNode implements AutoCloseable {
     /// Returns the URL of the schema registry; empty if the node does not serve it.
     public Optional<String> schemaRegistryUrl() {
         return registryUrl;
+    }
+
+    /// Returns the URL at which clients produce over HTTP; empty if the node does not serve it.
+    public Optional<String> httpProduceUrl() {
+        return httpProduceUrl;
     }
 
     /// Returns the path templates that the admin endpoint serves besides the admin API.

@@ -1,5 +1,6 @@
 package io.moldau.cli.dev;
 
+import io.moldau.broker.config.HttpEndpoint.Service;
 import io.moldau.broker.setting.SettingUnits;
 import io.moldau.broker.text.Json;
 import io.moldau.cli.common.CliException;
@@ -121,6 +122,7 @@ public final class DevCommand extends MoldauCommand {
 
     private HttpAddresses admin;
     private HttpAddresses registry;
+    private HttpAddresses httpProduce;
 
     /// Set if a signal stops the nodes, so that their exit is not a failure.
     private volatile boolean stopRequested;
@@ -152,7 +154,8 @@ public final class DevCommand extends MoldauCommand {
         if (ephemeral || faults) {
             return runTestCluster();
         }
-        registry = HttpAddresses.ofRegistry(overrides, count, DevCommand::portOrFree);
+        registry = HttpAddresses.of(Service.REGISTRY, overrides, count, DevCommand::portOrFree);
+        httpProduce = HttpAddresses.of(Service.PRODUCE, overrides, count, DevCommand::portOrFree);
         for (int id = 1; id <= count; id++) {
             PortReservations.requireFree(clientPort(id));
             PortReservations.requireFree(clusterPort(id));
@@ -295,6 +298,7 @@ public final class DevCommand extends MoldauCommand {
         settings.putAll(LocalSecret.settings(settings, dataDirectory()));
         settings.putAll(admin.settingsOf(id));
         settings.putAll(registry.settingsOf(id));
+        settings.putAll(httpProduce.settingsOf(id));
         var arguments = new ArrayList<>(List.of("start"));
         arguments.addAll(List.of("--listen", "127.0.0.1:" + clientPort(id)));
         arguments.addAll(List.of("--data", dataDirectory().resolve("node-" + id).toString()));
@@ -355,6 +359,7 @@ public final class DevCommand extends MoldauCommand {
         if (registry.urls() != null) {
             addLine(lines, "schemas", registry.urls());
         }
+        httpProduce.firstUrl().ifPresent(url -> addLine(lines, "http", url));
         addLine(lines, "produce", "echo hello | moldau produce greetings -b " + first);
         addLine(lines, "consume", "moldau consume greetings -b " + last);
         addLine(lines, "nodes", "moldau nodes list -b " + first);

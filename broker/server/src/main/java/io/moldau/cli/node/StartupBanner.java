@@ -39,6 +39,7 @@ record StartupBanner(BrokerConfig config, BrokerNode node) {
         }
         node.adminUrl().ifPresent(url -> addLine(session, lines, "console", url));
         node.schemaRegistryUrl().ifPresent(url -> addLine(session, lines, "schemas", url));
+        node.httpProduceUrl().ifPresent(url -> addLine(session, lines, "http", url));
         if (config.role() == NodeRole.CONTROLLER) {
             return String.join("\n", lines) + "\n";
         }
@@ -74,6 +75,9 @@ record StartupBanner(BrokerConfig config, BrokerNode node) {
         node.schemaRegistryUrl()
                 .ifPresent(url ->
                         logger.atInfo().addKeyValue("url", url).log("schema registry available"));
+        node.httpProduceUrl()
+                .ifPresent(url ->
+                        logger.atInfo().addKeyValue("url", url).log("HTTP produce port available"));
         // The admin port is bound in the background, which must not delay the event above.
         node.adminUrl()
                 .ifPresent(url -> logger.atInfo().addKeyValue("url", url).log("console available"));

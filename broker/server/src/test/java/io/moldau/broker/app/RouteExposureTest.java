@@ -49,6 +49,7 @@ class RouteExposureTest {
     private static InProcessNodes start(String name, Map<String, String> security) {
         var settings = new HashMap<>(security);
         settings.putAll(RegistryTestClient.ENABLED);
+        settings.putAll(RestTestClient.ENABLED);
         settings.put("cluster.listen", TestNodes.freeAddresses(1).getFirst());
         return TestNodes.withApi(directory.resolve(name), 1, settings);
     }
@@ -86,6 +87,29 @@ class RouteExposureTest {
                         RegistryTestClient.of(secured.node(1)).http());
 
         ExposurePage.assertMatches("Schema registry", ExposurePage.entriesOf(reach));
+    }
+
+    @Test
+    void theRoutesOfTheProducePortAreListed() {
+        var routes =
+                Stream.of(
+                                "GET /topics",
+                                "GET /v3/clusters",
+                                "POST /topics/any",
+                                "POST /topics/any/partitions/0",
+                                "POST /v3/clusters/id/topics/any/records",
+                                "POST /kafka/v3/clusters/id/topics/any/records:batch")
+                        .map(line ->
+                                new RouteSample(
+                                        line, line.split(" ", 2)[0], line.split(" ", 2)[1], ""))
+                        .toList();
+        var reach =
+                reachOf(
+                        routes,
+                        RestTestClient.of(open.node(1)).http(),
+                        RestTestClient.of(secured.node(1)).http());
+
+        ExposurePage.assertMatches("Produce over HTTP", ExposurePage.entriesOf(reach));
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.RegistryTestClient;
+import io.moldau.broker.app.RestTestClient;
 import io.moldau.broker.app.StartOptions;
 import io.moldau.cli.CommandResult;
 import io.moldau.metadata.ClusterImage;
@@ -128,6 +129,11 @@ public final class LinkNode implements AutoCloseable {
     /// The node must have `schema.registry.listen`.
     RegistryTestClient registry() {
         return RegistryTestClient.of(nodes.node(number));
+    }
+
+    /// The node must have `http.produce.listen`.
+    RestTestClient rest() {
+        return RestTestClient.of(nodes.node(number));
     }
 
     MetadataQuorum quorum() {

@@ -63,7 +63,11 @@ public final class AdminNodesService extends AdminNodesGrpc.AdminNodesImplBase {
                         InetAddress.getByAddress(request.getClientAddress().toByteArray()),
                         request.getClientPort()),
                 request.hasClientId() ? Actor.Channel.KAFKA : Actor.Channel.HTTP,
-                request.hasClientId() ? request.getClientId() : Caller.CLIENT_ID);
+                request.hasClientId() ? request.getClientId() : httpClientIdOf(request));
+    }
+
+    private static String httpClientIdOf(ForwardRequest request) {
+        return request.getHttpClientId().isEmpty() ? Caller.CLIENT_ID : request.getHttpClientId();
     }
 
     @Override

@@ -19,6 +19,9 @@ public record Caller(
     /// The client id of the users of the admin endpoint.
     public static final String CLIENT_ID = "moldau-admin-api";
 
+    /// The client id of the users of the HTTP produce port.
+    public static final String PRODUCE_CLIENT_ID = "moldau-http-produce";
+
     /// Creates a user of the admin endpoint.
     public Caller(KafkaPrincipal principal, String listener, InetSocketAddress address) {
         this(principal, listener, address, Actor.Channel.HTTP, CLIENT_ID);
@@ -33,6 +36,11 @@ public record Caller(
                 connection.clientAddress(),
                 Actor.Channel.KAFKA,
                 request.clientId());
+    }
+
+    /// Whether the caller's port observes throttle times, so that no request need be delayed.
+    boolean throttlesItself() {
+        return channel == Actor.Channel.HTTP && clientId.equals(PRODUCE_CLIENT_ID);
     }
 
     public Actor actor() {

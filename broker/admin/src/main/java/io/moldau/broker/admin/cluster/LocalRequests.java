@@ -22,6 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -101,12 +103,42 @@ public final class LocalRequests {
                 new RequestContext(
                         ApiKeys.forId(request.apiKey()), version, 0, caller.clientId(), connection);
         int requestBytes = request.size(new ObjectSerializationCache(), version);
+        if (caller.throttlesItself() && request instanceof ProduceRequestData) {
+            return CompletableFuture.completedFuture(request)
+                    .thenComposeAsync(
+                            _ -> produceWithoutDelay(context, connection, request, requestBytes),
+                            loop);
+        }
         return admit(connection, request, version)
                 .thenComposeAsync(_ -> call(context, request), loop)
                 .thenApplyAsync(this::withRecordsOnHeap, Futures.BACKGROUND_EXECUTOR)
                 .thenComposeAsync(
                         response ->
                                 throttle(response, connection.usage().end(request, requestBytes)),
+                        loop);
+    }
+
+    /// Must run on the loop. The response has the throttle time.
+    private CompletableFuture<ApiMessage> produceWithoutDelay(
+            RequestContext context, CallerConnection connection, ApiMessage request, int bytes) {
+        var usage = connection.usage();
+        var _ =
+                usage.begin(
+                        connection.principal().getName(),
+                        connection.clientId(),
+                        request,
+                        context.apiVersion());
+        return call(context, request)
+                .thenApplyAsync(
+                        response -> {
+                            if (response == null) {
+                                throw authorizerNotReady();
+                            }
+                            long throttleMs =
+                                    Math.min(usage.end(request, bytes), Integer.MAX_VALUE);
+                            return ((ProduceResponseData) response)
+                                    .setThrottleTimeMs((int) throttleMs);
+                        },
                         loop);
     }
 

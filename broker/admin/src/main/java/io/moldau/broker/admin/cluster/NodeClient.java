@@ -138,6 +138,8 @@ public final class NodeClient {
                                                 .buffer()));
         if (caller.channel() == Actor.Channel.KAFKA) {
             forwarded.setClientId(caller.clientId());
+        } else {
+            forwarded.setHttpClientId(caller.clientId());
         }
         return call(nodeId, timeoutMs, stub -> stub.forward(forwarded.build()))
                 .thenApply(body -> {

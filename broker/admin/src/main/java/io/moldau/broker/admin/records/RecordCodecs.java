@@ -17,11 +17,13 @@ import io.moldau.broker.records.codec.Encoder;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryConfig;
+import io.moldau.broker.records.registry.RegistryTransport;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.registry.TopicSchemas;
 import io.moldau.broker.records.registry.TopicSchemas.Permissions;
 import io.moldau.broker.records.validation.RegistryChecks;
+import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.RecordPart;
 import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.schema.SubjectImage;
@@ -131,6 +133,27 @@ public final class RecordCodecs {
                 schemas(call, source, part, true),
                 encoding.schemaId(),
                 encoding.subject());
+    }
+
+    /// Returns the schemas that the user may write to a topic with.
+    TopicSchemas schemasOf(ApiCall call, RecordPart part, String topic) {
+        var client = registry();
+        if (client == null) {
+            throw new CodecException(
+                    "This node has no schema registry. An operator can set schema.registry.listen or %s."
+                            .formatted(RegistryConfig.URL));
+        }
+        return schemas(call, ofTopic(client, topic, lazySubjects(call, topic)), part, true);
+    }
+
+    /// Returns null if there is none, or the settings name another registry.
+    synchronized @Nullable LocalRegistry builtInRegistry() {
+        return registry() == null || configured.isPresent() ? null : own;
+    }
+
+    /// Sends a request with the node's login. Requires a registry.
+    RegistryTransport.Response sendToRegistry(String method, String path, @Nullable String body) {
+        return Objects.requireNonNull(registry()).send(method, path, body);
     }
 
     /// Returns the encoder for text without an encoding.

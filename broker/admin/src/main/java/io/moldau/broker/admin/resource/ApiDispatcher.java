@@ -370,6 +370,11 @@ public final class ApiDispatcher implements HttpApi {
                                     ? " This is a limit of the admin API, not of the topic; 'moldau produce' sends larger records."
                                     : ""));
         }
+        // All its fields are optional, so this would store a record without a key or a value.
+        if (body.length == 0 && match.route().equals(ApiRoutes.PRODUCE)) {
+            throw ApiException.invalid(
+                    "The request has no body. Send the record as JSON, such as {\"value\": {\"text\": \"hello\"}}.");
+        }
         try {
             return RequestBinding.bind(
                     match.route(), match.parameters(), target.getRawQuery(), body);

@@ -23,6 +23,7 @@ public final class SettingTable {
                             SaslSettings.ALL,
                             TokenSettings.ALL,
                             SchemaRegistrySettings.ALL,
+                            HttpProduceSettings.ALL,
                             ObjectStoreSettings.ALL,
                             TieringSettings.ALL,
                             TieringSettings.TOPIC_DEFAULTS,

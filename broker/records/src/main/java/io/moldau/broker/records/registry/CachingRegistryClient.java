@@ -172,6 +172,11 @@ public final class CachingRegistryClient implements AutoCloseable {
         return found.map(Version.class::cast).map(Version::id);
     }
 
+    /// Sends a request whose response is not cached.
+    public RegistryTransport.Response send(String method, String path, @Nullable String body) {
+        return transport.send(method, path, body, System.nanoTime() + TIMEOUT.toNanos());
+    }
+
     private SchemaDownload download() {
         return new SchemaDownload(transport, System.nanoTime() + TIMEOUT.toNanos());
     }

@@ -273,13 +273,17 @@ public final class TopicSchemas {
     /// Returns the latest version of a subject that the user has selected. Without a prefix, it is
     /// in the topic's context.
     public Registered latest(String selected) {
-        var name =
-                Subjects.context(selected).isEmpty()
-                                && known().stream().noneMatch(each -> each.all().contains(selected))
-                        ? context() + selected
-                        : selected;
+        var name = qualified(selected);
         var version = registry.latest(name).orElseThrow(() -> noSubject(name));
         return registered(version.id(), version.subject());
+    }
+
+    /// Returns the name of a subject that the user has selected, with the prefix of its context.
+    public String qualified(String selected) {
+        return Subjects.context(selected).isEmpty()
+                        && known().stream().noneMatch(each -> each.all().contains(selected))
+                ? context() + selected
+                : selected;
     }
 
     private Optional<Version> latestVersion() {
@@ -355,8 +359,9 @@ public final class TopicSchemas {
                         .formatted(quote(type), topic, quote(subject())));
     }
 
-    /// Rejects an id that the topic's readers would look up in another context.
-    private Registered registered(int id, String subject) {
+    /// Returns a schema of a subject. Rejects an id that the topic's readers would look up in
+    /// another context.
+    public Registered registered(int id, String subject) {
         var schema = permitted(id, subject);
         if (known().isPresent() && !isReadIn(Subjects.context(subject), id)) {
             throw new CodecException(

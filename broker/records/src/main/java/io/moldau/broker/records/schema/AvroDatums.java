@@ -239,7 +239,8 @@ final class AvroDatums {
                         : null;
         var fitting = new LinkedHashMap<String, Object>();
         var failure = mismatch(union, value, path);
-        for (var branch : named != null && branches.size() > 1 ? List.<Schema>of() : branches) {
+        boolean isNamed = named != null && (branches.size() > 1 || encoding.areCharacters());
+        for (var branch : isNamed ? List.<Schema>of() : branches) {
             try {
                 fitting.put(branch.getFullName(), convert(branch, value, path, depth));
             } catch (FieldException mismatch) {

@@ -2,21 +2,15 @@ package io.moldau.broker.registry.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.moldau.broker.admin.AllowedHosts;
 import io.moldau.broker.admin.RequestHead;
-import io.moldau.broker.admin.auth.Authenticator;
-import io.moldau.broker.admin.auth.HttpPeer;
+import io.moldau.broker.admin.ServiceLogin;
 import io.moldau.broker.admin.cluster.ApiCall;
-import io.moldau.broker.admin.cluster.Caller;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.http.HttpBody;
 import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.http.HttpLimits;
-import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.http.HttpReply;
-import io.moldau.broker.http.HttpServer;
 import io.moldau.broker.http.HttpService;
-import io.moldau.broker.http.HttpTls;
 import io.moldau.broker.registry.format.ClientLibrary;
 import io.moldau.broker.registry.subject.Access;
 import io.moldau.broker.registry.subject.RegistryError;
@@ -24,21 +18,17 @@ import io.moldau.broker.registry.subject.RegistryException;
 import io.moldau.broker.text.Json;
 import io.moldau.broker.text.TextContent;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /// Serves the registry on its own port, with the login of the admin API.
 @NullMarked
 public final class RegistryServer implements HttpService {
     private static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
-    private static final HttpLimits LIMITS =
+    public static final HttpLimits LIMITS =
             new HttpLimits(
                     /* connectionsMax= */ 2_000,
                     /* headBytesMax= */ 2 * RequestHead.HEADER_BYTES_MAX,
@@ -52,34 +42,11 @@ public final class RegistryServer implements HttpService {
     private static final int BODY_BYTES_MAX = 3 << 20;
 
     private final RegistryApi api;
-    private final AllowedHosts hosts;
-    private final Authenticator authenticator;
-    private final Function<Caller, ApiCall> calls;
+    private final ServiceLogin login;
 
-    /// @param calls throws [ApiException] while the node must not serve clients
-    public RegistryServer(
-            RegistryApi api,
-            AllowedHosts hosts,
-            Authenticator authenticator,
-            Function<Caller, ApiCall> calls) {
+    public RegistryServer(RegistryApi api, ServiceLogin login) {
         this.api = api;
-        this.hosts = hosts;
-        this.authenticator = authenticator;
-        this.calls = calls;
-    }
-
-    public HttpServer open(
-            InetSocketAddress listen, Optional<HttpTls> tls, Supplier<HttpMemory> memory)
-            throws IOException {
-        return HttpServer.open(
-                listen,
-                new HttpServer.Options(
-                        "registry-http",
-                        LIMITS,
-                        tls,
-                        task -> Thread.ofVirtual().name("registry").start(task),
-                        memory),
-                this);
+        this.login = login;
     }
 
     @Override
@@ -100,25 +67,11 @@ public final class RegistryServer implements HttpService {
         }
     }
 
-    /// A change needs no token against requests of other sites, which the check of the origin
-    /// rejects: this port has no session cookie.
-    private ApiCall authenticate(HttpExchange exchange) {
-        RequestHead.check(exchange);
-        // A web page that rebinds its name has neither a login nor the node's certificate.
-        boolean isOpen = exchange.tls() == null && !authenticator.isLoginRequired();
-        if (isOpen && !hosts.acceptsRegistryRequest(exchange)) {
-            throw new RegistryException(40301, AllowedHosts.REJECTION.strip());
-        }
-        var peer = HttpPeer.of(exchange);
-        authenticator.checkConnection(peer);
-        return calls.apply(authenticator.authenticate(peer, false));
-    }
-
     private TextContent handle(HttpExchange exchange) throws IOException {
         ApiCall call;
         RequestBody body;
         try {
-            call = authenticate(exchange);
+            call = login.callOf(login.authenticate(exchange));
             body = bodyOf(exchange, call);
         } catch (RuntimeException rejection) {
             api.stats().onFailed(RequestStats.NO_ROUTE, rejection);

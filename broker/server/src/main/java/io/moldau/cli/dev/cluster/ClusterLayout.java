@@ -2,6 +2,7 @@ package io.moldau.cli.dev.cluster;
 
 import static java.util.Map.entry;
 
+import io.moldau.broker.config.HttpEndpoint.Service;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.dev.fault.FaultRules;
@@ -77,6 +78,7 @@ final class ClusterLayout {
     private final String controlPassword;
     private final HttpAddresses admin;
     private final HttpAddresses registry;
+    private final HttpAddresses httpProduce;
 
     ClusterLayout(ClusterSpec spec, Path directory, PortReservations ports) {
         for (var name : spec.settings().keySet()) {
@@ -102,7 +104,12 @@ final class ClusterLayout {
                         ? reserve(ports, spec.ports().stream().map(_ -> 0).toList())
                         : clientAddresses;
         admin = HttpAddresses.ofAdmin(spec.settings(), spec.nodeCount(), ports::reserve);
-        registry = HttpAddresses.ofRegistry(spec.settings(), spec.nodeCount(), ports::reserve);
+        registry =
+                HttpAddresses.of(
+                        Service.REGISTRY, spec.settings(), spec.nodeCount(), ports::reserve);
+        httpProduce =
+                HttpAddresses.of(
+                        Service.PRODUCE, spec.settings(), spec.nodeCount(), ports::reserve);
         controlPassword = isSecured() ? UUID.randomUUID().toString() : "";
     }
 
@@ -151,6 +158,7 @@ final class ClusterLayout {
 
         settings.putAll(admin.settingsOf(id));
         settings.putAll(registry.settingsOf(id));
+        settings.putAll(httpProduce.settingsOf(id));
         settings.put("node.id", Integer.toString(id));
         settings.put("log.dirs", directory.resolve("node-" + id).toString());
         settings.put("listeners", "CLIENT://" + clientAddresses.get(id - 1));

@@ -1,8 +1,8 @@
 package io.moldau.cli.dev.cluster;
 
+import io.moldau.broker.config.HttpEndpoint.Service;
 import io.moldau.broker.config.definition.ClusterSettingParser;
 import io.moldau.broker.config.definition.ClusterSettings;
-import io.moldau.broker.config.definition.SchemaRegistrySettings;
 import io.moldau.env.HostPort;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// The addresses of the admin endpoint or the schema registry in a cluster on one machine, whose
+/// The addresses of the admin endpoint or another HTTP port in a cluster on one machine, whose
 /// nodes share their settings. The port in the setting is that of node 1, and the next node has the
 /// next.
 ///
@@ -38,13 +38,13 @@ public record HttpAddresses(String setting, List<HostPort> addresses, boolean us
     }
 
     /// @param reserve returns its argument, or a free port for 0
-    public static HttpAddresses ofRegistry(
-            Map<String, String> settings, int nodes, IntUnaryOperator reserve) {
+    public static HttpAddresses of(
+            Service service, Map<String, String> settings, int nodes, IntUnaryOperator reserve) {
+        var setting = service.listenSetting();
         return new HttpAddresses(
-                REGISTRY_LISTEN,
-                consecutive(
-                        settings.get(REGISTRY_LISTEN), SchemaRegistrySettings.PORT, nodes, reserve),
-                Boolean.parseBoolean(settings.get(SchemaRegistrySettings.TLS.name())));
+                setting,
+                consecutive(settings.get(setting), service.defaultPort(), nodes, reserve),
+                Boolean.parseBoolean(settings.get(service.tlsSetting())));
     }
 
     private static List<HostPort> consecutive(

@@ -1,0 +1,259 @@
+package io.moldau.broker.admin.rest;
+
+import static java.util.stream.Collectors.joining;
+
+import io.moldau.broker.acl.Resource;
+import io.moldau.broker.admin.RequestHead;
+import io.moldau.broker.admin.ServiceLogin;
+import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.cluster.Caller;
+import io.moldau.broker.admin.records.BatchProducer;
+import io.moldau.broker.admin.records.RecordCodecs;
+import io.moldau.broker.admin.route.ApiException;
+import io.moldau.broker.http.HttpBody;
+import io.moldau.broker.http.HttpExchange;
+import io.moldau.broker.http.HttpLimits;
+import io.moldau.broker.http.HttpReply;
+import io.moldau.broker.http.HttpService;
+import io.moldau.env.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.jspecify.annotations.NullMarked;
+
+/// Authenticates, routes and authorizes the requests of the port. The body is read only after that.
+@NullMarked
+public final class RestServer implements HttpService {
+    public static final HttpLimits LIMITS =
+            new HttpLimits(
+                    /* connectionsMax= */ 2_000,
+                    /* headBytesMax= */ 2 * RequestHead.HEADER_BYTES_MAX,
+                    /* idle= */ Duration.ofSeconds(90),
+                    /* head= */ Duration.ofSeconds(10),
+                    /* piece= */ Duration.ofSeconds(10),
+                    /* message= */ Duration.ofMinutes(2),
+                    /* handler= */ Duration.ofSeconds(60));
+
+    private static final long DRAIN_TIMEOUT_MS = 5_000;
+    private static final Map<String, String> V2_HEADERS = headers("application/vnd.kafka.v2+json");
+    private static final Map<String, String> JSON_HEADERS = headers("application/json");
+
+    /// What the requests of a node share.
+    record Backend(
+            BatchProducer producer,
+            ThrottledUsers throttled,
+            RecordCodecs codecs,
+            Clock clock,
+            int bodyBytesMax) {}
+
+    private final ServiceLogin login;
+    private final Backend backend;
+    private final RestStats stats;
+
+    /// Each request holds a permit.
+    private final Semaphore running = new Semaphore(Integer.MAX_VALUE);
+
+    private volatile boolean isStopping;
+
+    public RestServer(
+            ServiceLogin login,
+            RecordCodecs codecs,
+            RestStats stats,
+            Clock clock,
+            int bodyBytesMax) {
+        this.login = login;
+        this.backend =
+                new Backend(
+                        new BatchProducer(clock),
+                        new ThrottledUsers(clock),
+                        codecs,
+                        clock,
+                        bodyBytesMax);
+        this.stats = stats;
+    }
+
+    /// Rejects new requests, and waits briefly for the others, so that their clients learn which
+    /// records are stored.
+    public void drain() throws InterruptedException {
+        isStopping = true;
+        if (running.tryAcquire(Integer.MAX_VALUE, DRAIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+            running.release(Integer.MAX_VALUE);
+        }
+        backend.producer().stop();
+    }
+
+    @Override
+    public HttpReply respond(HttpExchange exchange) throws IOException {
+        boolean isCounted = running.tryAcquire();
+        try {
+            if (isStopping) {
+                throw new RestException(
+                        RestException.RETRIABLE,
+                        "This node is stopping, and has stored no record. Use another node.");
+            }
+            return authenticateAndHandle(exchange);
+        } catch (RestException rejection) {
+            return reply(RestResponse.of(rejection), JSON_HEADERS);
+        } catch (ApiException rejection) {
+            if (rejection.status() == 429) {
+                exchange.responseHeaders().set("Retry-After", rejection.retryAfterS());
+            }
+            return reply(RestResponse.of(RestException.of(rejection)), JSON_HEADERS);
+        } finally {
+            running.release(isCounted ? 1 : 0);
+        }
+    }
+
+    private HttpReply authenticateAndHandle(HttpExchange exchange) throws IOException {
+        var user = login.authenticate(exchange);
+        var caller =
+                new Caller(
+                        user.principal(),
+                        user.listener(),
+                        user.address(),
+                        user.channel(),
+                        Caller.PRODUCE_CLIENT_ID);
+        exchange.memory().setClient(caller.clientName() + " records");
+        var admitted = login.callOf(caller);
+        var call = new ApiCall(caller, admitted.cluster(), admitted.image(), exchange.memory());
+        var match = find(exchange);
+        var cluster = match.parameters().get("cluster");
+        if (cluster != null && !cluster.equals(call.image().clusterId())) {
+            throw new RestException(
+                    RestException.NOT_FOUND,
+                    "The path names another cluster. This one has the id %s."
+                            .formatted(call.image().clusterId()));
+        }
+        long startNanos = backend.clock().monotonicNanos();
+        try {
+            var response = handle(exchange, call, match);
+            boolean isV2 =
+                    match.route().isV2()
+                            && !exchange.headers().get("Accept", "").equals("application/json");
+            return reply(response, isV2 ? V2_HEADERS : JSON_HEADERS);
+        } finally {
+            stats.onHandled(match.route(), backend.clock().monotonicNanos() - startNanos);
+        }
+    }
+
+    private static RestRoute.Match find(HttpExchange exchange) {
+        var matches = RestRoute.find(exchange.target().getRawPath());
+        var method = exchange.method().equals("HEAD") ? "GET" : exchange.method();
+        for (var match : matches) {
+            if (match.route().method().equals(method)) {
+                return match;
+            }
+        }
+        if (matches.isEmpty()) {
+            throw new RestException(
+                    RestException.NOT_FOUND,
+                    "There is no such route. This port only produces records, with POST /topics/TOPIC or POST /v3/clusters/ID/topics/TOPIC/records.");
+        }
+        var methods = matches.stream().map(each -> each.route().method()).collect(joining(", "));
+        exchange.responseHeaders().set("Allow", methods);
+        throw new RestException(405, "This route accepts %s.".formatted(methods));
+    }
+
+    private RestResponse handle(HttpExchange exchange, ApiCall call, RestRoute.Match match)
+            throws IOException {
+        var topic = match.topic();
+        return switch (match.route()) {
+            case V2_PRODUCE, V2_PRODUCE_TO_PARTITION -> {
+                var type = V2Produce.typeOf(mediaTypeOf(exchange));
+                var partition = match.partition().orElse(null);
+                var body = authorizeAndRead(exchange, call, topic);
+                yield new V2Produce(new ProduceCall(call, topic, backend, body.length), type)
+                        .respond(body, partition);
+            }
+            case V3_PRODUCE, V3_PRODUCE_BATCH -> {
+                V3Produce.checkType(mediaTypeOf(exchange));
+                var body = authorizeAndRead(exchange, call, topic);
+                var request = new V3Produce(new ProduceCall(call, topic, backend, body.length));
+                yield match.route() == RestRoute.V3_PRODUCE
+                        ? request.respondToRecords(body)
+                        : request.respondToBatch(body);
+            }
+            case ROOT -> RestResponse.of(Map.of());
+            case V2_TOPICS -> RestResponse.of(views(exchange, call).v2Topics());
+            case V2_TOPIC -> RestResponse.of(views(exchange, call).v2Topic(topic));
+            case V2_PARTITIONS -> RestResponse.of(views(exchange, call).v2Partitions(topic));
+            case V2_PARTITION ->
+                    RestResponse.of(
+                            views(exchange, call)
+                                    .v2Partition(topic, match.partition().orElseThrow()));
+            case V3_CLUSTERS -> RestResponse.of(views(exchange, call).v3Clusters());
+            case V3_CLUSTER -> RestResponse.of(views(exchange, call).v3Cluster());
+            case V3_TOPIC -> RestResponse.of(views(exchange, call).v3Topic(topic));
+        };
+    }
+
+    private static MetadataViews views(HttpExchange exchange, ApiCall call) {
+        return new MetadataViews(
+                call,
+                "%s://%s%s/v3"
+                        .formatted(
+                                exchange.tls() == null ? "http" : "https",
+                                exchange.headers().get("Host", "localhost"),
+                                exchange.target().getRawPath().startsWith("/kafka/")
+                                        ? "/kafka"
+                                        : ""));
+    }
+
+    /// A web page can send none of the accepted types to another origin without its consent.
+    private static String mediaTypeOf(HttpExchange exchange) {
+        var header = exchange.headers().get("Content-Type", "");
+        int end = header.indexOf(';');
+        return (end < 0 ? header : header.substring(0, end)).strip().toLowerCase(Locale.ROOT);
+    }
+
+    private byte[] authorizeAndRead(HttpExchange exchange, ApiCall call, String topic)
+            throws IOException {
+        call.authorize(AclOperation.WRITE, Resource.topic(topic), ApiKeys.PRODUCE);
+        int bytesMax = backend.bodyBytesMax();
+        if (Long.parseLong(exchange.headers().get("Content-Length", "0")) > bytesMax) {
+            throw bodyTooLarge();
+        }
+        backend.throttled().await(call.caller().principalName());
+        var body = exchange.body().read(bytesMax + 1);
+        if (body.length > bytesMax) {
+            throw bodyTooLarge();
+        }
+        // The client decides how long its body takes.
+        var user = call.caller().principal().getName();
+        if (call.image().user(user) != null && call.cluster().image().user(user) == null) {
+            throw new RestException(
+                    RestException.NOT_AUTHORIZED,
+                    "The user was removed while its request was running.");
+        }
+        return body;
+    }
+
+    private RestException bodyTooLarge() {
+        return new RestException(
+                RestException.TOO_LARGE,
+                "The body must not exceed %s bytes. Send fewer records at a time, or raise http.produce.max.body.bytes."
+                        .formatted(backend.bodyBytesMax()));
+    }
+
+    @Override
+    public HttpReply error(String target, int status, String message) {
+        return reply(RestResponse.of(new RestException(status, message)), JSON_HEADERS);
+    }
+
+    private HttpReply reply(RestResponse response, Map<String, String> headers) {
+        stats.onResponse(response);
+        return new HttpReply(response.status(), headers, HttpBody.of(response.body()));
+    }
+
+    private static Map<String, String> headers(String contentType) {
+        return Map.of(
+                "Content-Type", contentType,
+                "Cache-Control", "no-store",
+                "X-Content-Type-Options", "nosniff");
+    }
+}

@@ -1,0 +1,44 @@
+package io.moldau.broker.app;
+
+import io.moldau.broker.admin.rest.RestServer;
+import io.moldau.broker.admin.rest.RestStats;
+import io.moldau.broker.config.HttpEndpoint;
+import io.moldau.broker.config.definition.HttpProduceSettings;
+import io.moldau.broker.http.HttpMemory;
+import io.moldau.broker.metrics.MetricSource;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/// The port on which clients produce over HTTP. A node without it loads none of its classes.
+@NullMarked
+final class HttpProducePort implements Subsystem {
+    private final NodeContext node;
+    private final HttpEndpoint endpoint;
+    private final RestStats stats = new RestStats();
+
+    HttpProducePort(NodeContext node, HttpEndpoint endpoint) {
+        this.node = node;
+        this.endpoint = endpoint;
+    }
+
+    @Override
+    public List<MetricSource> metrics() {
+        return List.of(stats.newMetrics());
+    }
+
+    /// See [ServicePort#open].
+    String open(SecuritySubsystem security, AdminApi admin, Supplier<HttpMemory> memory) {
+        var port = new ServicePort(node, endpoint, security);
+        var server =
+                new RestServer(
+                        port.newLogin(admin),
+                        admin.newCodecs(),
+                        stats,
+                        node.clock(),
+                        node.config().getInt(HttpProduceSettings.MAX_BODY_BYTES));
+        var url = port.open(server, RestServer.LIMITS, memory);
+        node.components().<AutoCloseable>add(server::drain);
+        return url;
+    }
+}
