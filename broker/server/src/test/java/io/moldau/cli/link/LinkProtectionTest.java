@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -157,23 +158,41 @@ class LinkProtectionTest {
     }
 
     @Test
-    void anAclThatBothClustersHadEndsWhenTheSourceRevokesIt() throws Exception {
+    void anAclThatBothClustersHadStaysButNoLongerOpensTheCopies() throws Exception {
         startSecuredSource();
         startTarget(AUTHORIZER, ADMINISTRATOR);
         target.createTopic("own", Map.of());
-        for (var node : List.of(source, target)) {
-            node.run("acls allow --principal ana --operation Read --topic orders");
-            node.run("acls allow --principal eve --operation Read --topic o --prefixed");
-        }
+        var shared =
+                List.of(
+                        "--principal ana --operation Read --topic orders",
+                        "--principal eve --operation Read --topic o --prefixed",
+                        "--principal * --operation Read --topic news");
         assertThat(target.run(create())).contains("--standby");
-        target.run("link status old --wait");
+        for (var node : List.of(target, source)) {
+            shared.forEach(acl -> node.run("acls allow " + acl));
+        }
+        source.createTopic("news", Map.of());
+        eventually().until(() -> copies().contains("news"));
+        var own = target.image().acls().sorted();
 
-        source.run("acls remove --principal ana --operation Read --topic orders");
-        source.run("acls remove --principal eve --operation Read --topic o --prefixed");
+        shared.forEach(acl -> source.run("acls remove " + acl));
+        source.createTopic("offers", Map.of());
 
-        // That one also applies to the target's own topic.
-        target.awaitStatus("User:eve could read orders", "The source has revoked");
-        assertThat(target.run("acls list")).contains("User:eve").doesNotContain("User:ana");
+        eventually().until(() -> copies().contains("offers"));
+        assertThat(target.image().acls().sorted()).containsAll(own);
+        assertThat(denials())
+                .containsExactlyInAnyOrder("User:ana orders", "User:eve orders", "User:eve offers");
+        // A Deny ACL for all users would also stop those whom the source allows.
+        target.awaitStatus("The source has revoked", "User:eve", "User:* could still read");
+        shared.forEach(acl -> target.run("acls remove " + acl));
+        eventually().until(() -> denials().isEmpty());
+    }
+
+    private List<String> denials() {
+        return target.image().acls().sorted().stream()
+                .filter(acl -> acl.entry().permissionType() == AclPermissionType.DENY)
+                .map(acl -> acl.entry().principal() + " " + acl.pattern().name())
+                .toList();
     }
 
     @Test

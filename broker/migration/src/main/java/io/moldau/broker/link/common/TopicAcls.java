@@ -15,7 +15,7 @@ import org.apache.kafka.common.resource.ResourceType;
 /// Finds the ACLs on which the clients of some topics may depend: those that match one of the
 /// topics, and the ACLs for other resource types of the principals that may use one.
 public final class TopicAcls {
-    private static final String EVERYONE = "User:*";
+    public static final String EVERYONE = "User:*";
 
     private final NavigableSet<String> topics;
     private final Set<String> principals = new HashSet<>();

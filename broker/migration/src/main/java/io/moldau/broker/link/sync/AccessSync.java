@@ -28,10 +28,12 @@ import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.TrackCopies;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclPermissionType;
@@ -41,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 /// Copies the source's ACLs and client quotas for a link that is not part of a pair. It changes and
 /// deletes those that it created, whose keys the link records before they are created.
 ///
-/// It also records the Allow ACLs that both clusters have, and deletes one that the source revokes,
-/// unless this cluster may need it for its own topics or administrators. It then reports a problem.
+/// It also records the Allow ACLs that both clusters have. If the source revokes one, the link
+/// reports a problem, and protects the copies with [RevokedAccess].
 ///
 /// Once an application has moved, the operator may remove or restrict its access in the source. The
 /// link therefore gives up the ACLs of promoted topics ([TopicAcls]) and, because a quota names no
@@ -68,6 +70,7 @@ public final class AccessSync {
     private final List<MetadataCommand> deletions = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
+    private final Map<String, String> exposed = new HashMap<>();
 
     private AccessSync(LinkContext link, Link current) {
         this.link = link;
@@ -126,22 +129,26 @@ public final class AccessSync {
                 : new AccessSync(link, current).run(source);
     }
 
-    /// Copies the ACLs for topics that are about to be created.
+    /// Copies the ACLs for topics that are about to be created, and returns the topics that they
+    /// would not protect, with the reasons.
     ///
-    /// @throws LinkException unless this cluster then has them
-    static void copyAcls(LinkContext link, SourceCluster source) throws LinkException {
+    /// @throws LinkException unless this cluster then has the ACLs
+    static Map<String, String> copyAcls(
+            LinkContext link, SourceCluster source, List<String> newTopics) throws LinkException {
         var sync = new AccessSync(link, link.requireLink());
-        sync.readAcls(source);
+        sync.readAcls(source, newTopics);
         if (!sync.apply()) {
             throw new LinkException("this cluster has not accepted them yet");
         }
+        return sync.exposed;
     }
 
     /// Returns the source's ACLs, or null if the link copies none.
-    private @Nullable Set<AclBinding> readAcls(SourceCluster source) throws LinkException {
+    private @Nullable Set<AclBinding> readAcls(SourceCluster source, List<String> newTopics)
+            throws LinkException {
         var acls = current.getSettings().getSkipAcls() ? null : SourceAccess.acls(link, source);
         if (acls != null) {
-            compareAcls(acls, source.config());
+            compareAcls(acls, source.config(), newTopics);
         }
         return acls;
     }
@@ -149,7 +156,7 @@ public final class AccessSync {
     private Result run(SourceCluster source) throws LinkException {
         Set<AclBinding> wanted = null;
         try {
-            wanted = readAcls(source);
+            wanted = readAcls(source, List.of());
         } catch (LinkException e) {
             problems.add(
                     "ACLs are not copied, so one that the source revokes still applies here (%s)."
@@ -163,6 +170,12 @@ public final class AccessSync {
             notices.add("Quotas are not copied (%s).".formatted(e.getMessage()));
         }
         apply();
+        for (var topic : link.topics()) {
+            var reason = exposed.get(topic.getName());
+            if (reason != null && Links.isActive(topic)) {
+                link.fail(topic, reason);
+            }
+        }
         if (wanted != null) {
             reportExposure(wanted);
         }
@@ -221,16 +234,16 @@ public final class AccessSync {
         link.apply(LinkChange.newBuilder().setTrackCopies(change));
     }
 
-    private void compareAcls(Set<AclBinding> wanted, SourceConfig config) {
+    private void compareAcls(Set<AclBinding> source, SourceConfig config, List<String> newTopics) {
         var local = link.image().acls();
-        var all = new HashSet<>(wanted);
+        var all = new HashSet<>(source);
         local.forEach(all::add);
         var released = new TopicAcls(promoted, all);
         var stillCopied = new TopicAcls(link.topicNames(Links::isCopy), all);
-        var others = new TopicAcls(otherTopics(), all);
-        var stale = new HashSet<>(copies);
-        stale.removeIf(key -> !key.startsWith(SHARED));
-        var kept = new ArrayList<String>();
+        var revoked = trackShared(source, acl -> !released.contains(acl) && follows(acl, config));
+        var wanted = new HashSet<>(source);
+        wanted.addAll(denialsFor(revoked, source, newTopics));
+        all.addAll(wanted);
         int diverged = 0;
         for (var acl : all) {
             var key = keyOf(acl);
@@ -247,28 +260,7 @@ public final class AccessSync {
             } else if (follows(acl, config) && !wanted.contains(acl) && copies.contains(key)) {
                 removed.add(key);
                 deletions.add(new DeleteAcl(acl));
-            } else if (follows(acl, config)
-                    && !copies.contains(key)
-                    && acl.entry().permissionType() == AclPermissionType.ALLOW) {
-                var shared = SHARED + key;
-                if (wanted.contains(acl)) {
-                    if (!stale.remove(shared)) {
-                        added.add(shared);
-                    }
-                } else if (stale.contains(shared)
-                        && (others.contains(acl) || TopicAcls.isAdministrative(acl))) {
-                    stale.remove(shared);
-                    kept.add(TopicAcls.describe(acl));
-                } else if (stale.contains(shared)) {
-                    deletions.add(new DeleteAcl(acl));
-                }
             }
-        }
-        removed.addAll(stale);
-        if (!kept.isEmpty()) {
-            problems.add(
-                    "The source has revoked ACLs that this cluster had before the link, and may need for its own topics or administrators: %s. They still apply here; remove them, or replace them with narrower ones."
-                            .formatted(summary(kept)));
         }
         if (diverged > 0) {
             notices.add(
@@ -277,12 +269,51 @@ public final class AccessSync {
         }
     }
 
-    /// Returns the topics of this cluster that are not copies of this link.
-    private List<String> otherTopics() {
-        var copied = Set.copyOf(link.topicNames(Links::isCopy));
-        return link.image().topicNames().stream()
-                .filter(name -> !Topic.isInternal(name) && !copied.contains(name))
-                .toList();
+    /// Records the Allow ACLs that both clusters have and the link has not created. Returns those
+    /// that the source has revoked since, and reports the ones that would otherwise follow it.
+    private List<AclBinding> trackShared(Set<AclBinding> source, Predicate<AclBinding> follows) {
+        var stale = new HashSet<>(copies);
+        stale.removeIf(key -> !key.startsWith(SHARED));
+        var revoked = new ArrayList<AclBinding>();
+        link.image()
+                .acls()
+                .forEach(acl -> {
+                    var key = keyOf(acl);
+                    if (stale.remove(SHARED + key)) {
+                        if (!source.contains(acl)) {
+                            revoked.add(acl);
+                        }
+                    } else if (acl.entry().permissionType() == AclPermissionType.ALLOW
+                            && !copies.contains(key)
+                            && source.contains(acl)
+                            && follows.test(acl)) {
+                        added.add(SHARED + key);
+                    }
+                });
+        removed.addAll(stale);
+        var reported = revoked.stream().filter(follows).map(TopicAcls::describe).sorted().toList();
+        if (!reported.isEmpty()) {
+            problems.add(
+                    "The source has revoked ACLs that this cluster had before the link: %s. The link deletes only its own ACLs, and keeps these from being used to read its copies. Remove them, or replace them with narrower ones."
+                            .formatted(summary(reported)));
+        }
+        return revoked;
+    }
+
+    private Set<AclBinding> denialsFor(
+            List<AclBinding> revoked, Set<AclBinding> source, List<String> newTopics) {
+        var topics = new ArrayList<>(link.topicNames(Links::isCopy));
+        topics.addAll(newTopics);
+        var image = link.image();
+        var local = ReadProtection.of(image, link.settings().get());
+        if (local.acls() == null) {
+            return Set.of();
+        }
+        var access = RevokedAccess.of(revoked, topics, source, image.acls(), local.allowsIfNoAcl());
+        if (!current.getSettings().getAllowsWeakerProtection()) {
+            exposed.putAll(access.exposed());
+        }
+        return access.denials();
     }
 
     private void create(String key, MetadataCommand command) {

@@ -104,14 +104,14 @@ final class TopicSync {
     /// A copy is readable as soon as it exists, so it needs the ACLs that the source had when it
     /// listed the topic. Returns the new topics that must wait for them, with the reason.
     private Map<String, String> withoutAcls(SourceCluster source, Set<String> names) {
+        var newTopics = names.stream().filter(name -> link.image().topic(name) == null).toList();
         var waiting = new HashMap<String, String>();
         try {
-            AccessSync.copyAcls(link, source);
+            waiting.putAll(AccessSync.copyAcls(link, source, newTopics));
+            waiting.keySet().retainAll(Set.copyOf(newTopics));
         } catch (LinkException e) {
-            names.stream()
-                    .filter(name -> link.image().topic(name) == null)
-                    .forEach(name ->
-                            waiting.put(name, "the ACLs must be copied first: " + e.getMessage()));
+            newTopics.forEach(
+                    name -> waiting.put(name, "the ACLs must be copied first: " + e.getMessage()));
         }
         return waiting;
     }
