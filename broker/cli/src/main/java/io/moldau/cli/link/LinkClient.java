@@ -121,8 +121,12 @@ final class LinkClient implements AutoCloseable {
                             .formatted(broker));
         }
         var topicPermission =
-                "%s on the topics of the link; 'moldau acls denials' names the missing permission"
-                        .formatted(operationOnTopics(request));
+                "%s on the topics of the link%s; 'moldau acls denials' names the missing permission"
+                        .formatted(
+                                operationOnTopics(request),
+                                request.hasPromote()
+                                        ? ", unless --accept transactions keeps all records"
+                                        : "");
         return client.send(broker, request.build(), LinkResponse.parser(), topicPermission);
     }
 
@@ -132,7 +136,7 @@ final class LinkClient implements AutoCloseable {
                     ? "Delete"
                     : "Describe";
         }
-        return request.hasDelete() ? "Delete" : "Read";
+        return request.hasDelete() || request.hasPromote() ? "Delete" : "Read";
     }
 
     @Override

@@ -125,6 +125,7 @@ public final class RecordBrowser {
     public StrayRecordPage readStray(ApiCall call, StrayRecordsRequest request) {
         var audit = new RecordAudit(call, "ExportRecords", request.topic());
         return audit.record(() -> {
+            SavedRecordsAccess.authorizeRead(call, request);
             var page =
                     limiter.run(
                                     call,

@@ -7,6 +7,7 @@ import io.moldau.broker.admin.model.TopicModel.TopicRequest;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.PairRole;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,17 +26,23 @@ public final class SavedRecordsDeletion {
                         Errors.POLICY_VIOLATION,
                         "A failback or promotion is still saving records. Repeat this when it has ended.");
             }
+            var cluster = call.cluster();
+            var listed =
+                    cluster.queryAll(call.image().nodes().keySet(), NodeQueries.STRAYS, request);
+            SavedRecordsAccess.authorize(
+                    call,
+                    request.topic(),
+                    listed.concat(NodeQueries.StraysReport::strays),
+                    ApiKeys.DELETE_RECORDS);
             var results =
-                    call.cluster()
-                            .queryAll(
-                                    call.image().nodes().keySet(),
-                                    NodeQueries.DISCARD_SAVED,
-                                    request);
+                    cluster.queryAll(listed.byNode().keySet(), NodeQueries.DISCARD_SAVED, request);
             int copies =
                     results.byNode().values().stream().mapToInt(DiscardedRecords::copies).sum();
             audit.with("copies", copies);
-            if (!results.unavailable().isEmpty()) {
-                var node = results.unavailable().getFirst();
+            var unavailable =
+                    listed.unavailable().isEmpty() ? results.unavailable() : listed.unavailable();
+            if (!unavailable.isEmpty()) {
+                var node = unavailable.getFirst();
                 throw ApiException.of(
                         Errors.BROKER_NOT_AVAILABLE,
                         "Deleted %s copies, but node %s may still have some. %s Repeat this when the node responds."

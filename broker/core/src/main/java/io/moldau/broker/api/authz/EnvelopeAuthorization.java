@@ -10,12 +10,15 @@ import io.moldau.broker.acl.Resource;
 import io.moldau.broker.api.EnvelopePayload;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.backup.BackupCall;
 import io.moldau.proto.backup.TopicRestore;
 import io.moldau.proto.link.FailbackRequest;
 import io.moldau.proto.link.LinkRequest;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PeerRequest;
+import io.moldau.proto.link.PromoteRequest;
+import io.moldau.proto.link.Subject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -56,7 +59,7 @@ final class EnvelopeAuthorization {
                     missingPermission(context, call.getRestore())
                             .map(missing -> response(Errors.TOPIC_AUTHORIZATION_FAILED, missing));
             case LinkRequest link
-                    when needsAlter(link.getPeer())
+                    when (needsAlter(link.getPeer()) || changesPair(context, link))
                             && !context.authorize(ALTER, Resource.CLUSTER) ->
                     Optional.of(response(Errors.CLUSTER_AUTHORIZATION_FAILED, ""));
             case LinkRequest link when !allows(context, link) ->
@@ -75,6 +78,18 @@ final class EnvelopeAuthorization {
                 || request.getSchemas().hasKeep()
                 || request.hasDropSaved()
                 || request.getReadState().getWithKeys();
+    }
+
+    /// The state that a sender claims can fence this cluster, promote it or stop its copy. Without
+    /// such a request, the nodes still learn the other cluster's state, because they ask it.
+    private static boolean changesPair(AuthorizationContext<?, ?> context, LinkRequest request) {
+        var link = context.image().links().pairLink();
+        if (link == null || !request.hasPeer()) {
+            return false;
+        }
+        var claimed = request.getPeer().getState();
+        return Pairs.isNews(link.getPair(), claimed)
+                || Pairs.isFencedBy(link.getPair().getOwn(), claimed);
     }
 
     /// An Envelope has no error message, so its data names the missing permission.
@@ -129,6 +144,10 @@ final class EnvelopeAuthorization {
                                                     Links.isCopy(topic)
                                                             || topic.getState()
                                                                     == LinkedTopic.State.RETURNED));
+            case PROMOTE ->
+                    !mayTruncate(context, request.getPromote())
+                            || context.authorizeTopics(
+                                    DELETE, topics(context, request, Links::isCopy));
             case FAILBACK ->
                     context.authorizeTopics(
                             request.getFailback().getAction() == FailbackRequest.Action.BEGIN
@@ -138,16 +157,15 @@ final class EnvelopeAuthorization {
                                     .map(TopicImage::name)
                                     .filter(name -> !Topic.isInternal(name))
                                     .toList());
-            case DESCRIBE,
-                    CREATE,
-                    PEER,
-                    PROMOTE,
-                    SWITCHOVER,
-                    COMPARE,
-                    SAVE_COMPARISON,
-                    KIND_NOT_SET ->
-                    true;
+            case DESCRIBE, CREATE, PEER, SWITCHOVER, COMPARE, SAVE_COMPARISON, KIND_NOT_SET -> true;
         };
+    }
+
+    /// A standby returns to its last cut, unless it is told to keep all records.
+    private static boolean mayTruncate(AuthorizationContext<?, ?> context, PromoteRequest request) {
+        return request.getForce()
+                && context.image().links().pairLink() != null
+                && !request.getAcceptedList().contains(Subject.TRANSACTIONS);
     }
 
     private static List<String> topics(
