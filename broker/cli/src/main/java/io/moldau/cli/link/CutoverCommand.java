@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -139,6 +140,8 @@ abstract class CutoverCommand extends NamedLinkCommand {
                 "moldau link promote old"
             })
     static final class Promote extends OfTopics {
+        private static final int IDLE_SECONDS_DEFAULT = 1;
+
         @Option(
                 names = "--fence-source",
                 description = "deny writes to the topics in the source (the default)")
@@ -153,11 +156,12 @@ abstract class CutoverCommand extends NamedLinkCommand {
         @Option(
                 names = "--idle",
                 paramLabel = "SECONDS",
-                defaultValue = "1",
                 description =
-                        "time without a write after which the source counts as stopped (default: ${DEFAULT-VALUE})",
+                        "time without a write after which the source counts as stopped (default: "
+                                + IDLE_SECONDS_DEFAULT
+                                + ")",
                 converter = DurationConverter.Seconds.class)
-        private double idleSeconds;
+        private @Nullable Double idle;
 
         @Option(
                 names = "--force",
@@ -174,6 +178,11 @@ abstract class CutoverCommand extends NamedLinkCommand {
             if (leavesSourceOpen && fenceSource) {
                 throw CliException.usage("--leave-source-open excludes --fence-source.");
             }
+            if (force && idle != null) {
+                throw CliException.usage(
+                        "--force does not wait for the source, so it excludes --idle.");
+            }
+            double idleSeconds = idle == null ? IDLE_SECONDS_DEFAULT : idle;
             if (!force && !(idleSeconds >= 0 && idleSeconds * 1000 < timeoutMs())) {
                 throw CliException.usage("--idle must be at least 0 and less than --timeout.");
             }

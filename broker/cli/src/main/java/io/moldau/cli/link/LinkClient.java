@@ -1,5 +1,6 @@
 package io.moldau.cli.link;
 
+import io.moldau.broker.client.StandbyAccess;
 import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
@@ -26,8 +27,13 @@ final class LinkClient implements AutoCloseable {
     LinkClient(ClientOptions options) {
         var properties = options.properties(Map.of("request.timeout.ms", REQUEST_TIMEOUT_MS));
         bootstrapServers = properties.getProperty("bootstrap.servers");
-        // A standby would disconnect the client ID of an application's settings.
-        properties.put("client.id", ClientOptions.CLIENT_ID);
+        if (!StandbyAccess.isAdministrator(properties.getProperty("client.id"))) {
+            // A cluster that is not the primary would only close the connection.
+            var refusal = options.pairRefusal();
+            if (refusal.isPresent()) {
+                throw CliException.failure(refusal.get());
+            }
+        }
         client = new EnvelopeClient(properties);
     }
 

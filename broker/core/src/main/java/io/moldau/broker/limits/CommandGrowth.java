@@ -53,6 +53,8 @@ final class CommandGrowth {
                                     .size(),
                             grow.assignment(),
                             image);
+            case ChangeLink(var change) when change.hasPair() ->
+                    Footprint.shared(bytes + HeapSize.of(command));
             case ChangeLink _, MetadataCommand.RestoreTopic _, MetadataCommand.ChangeBackups _ ->
                     placed(bytes, partitions, REPLICATION_FACTOR, List.of(), image);
             default -> Footprint.shared(bytes + HeapSize.of(command));

@@ -17,10 +17,12 @@ import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.Role;
 import io.moldau.metadata.TopicImage;
+import io.moldau.proto.link.CopiedSchemas;
 import io.moldau.proto.registry.SubjectChange;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -181,6 +183,8 @@ public final class LimitedStore implements MetadataStore {
                     newTopic(Math.max(create.partitionCount(), create.assignment().size()));
             case ChangeLink(var change) when change.hasCreateTopic() ->
                     newTopic(change.getCreateTopic().getPartitionCount());
+            case ChangeLink(var change) when change.getPair().getSchemas().hasCopy() ->
+                    createdBy(change.getPair().getSchemas().getCopy(), image);
             case MetadataCommand.RestoreTopic(var topicId, _)
                     when image.trash().contains(topicId) ->
                     newTopic(image.trash().get(topicId).topic().partitions().size());
@@ -222,6 +226,23 @@ public final class LimitedStore implements MetadataStore {
         return topic == null || grow.newTotal() <= topic.partitions().size()
                 ? Map.of()
                 : Map.of(ResourceLimit.PARTITIONS, grow.newTotal() - topic.partitions().size());
+    }
+
+    /// A copied version may replace the one with its number.
+    private static Map<ResourceLimit, Integer> createdBy(CopiedSchemas copy, ClusterImage image) {
+        int added = 0;
+        for (var edit : copy.getEditsList()) {
+            var subject = image.schemas().subject(edit.getSubject());
+            var removed = Set.copyOf(edit.getRemovedList());
+            added -= removed.size();
+            for (var version : edit.getVersionsList()) {
+                if (subject.version(version.getNumber()) == null
+                        || removed.contains(version.getNumber())) {
+                    added++;
+                }
+            }
+        }
+        return added > 0 ? Map.of(ResourceLimit.SCHEMA_VERSIONS, added) : Map.of();
     }
 
     /// A subject that has only settings counts as one version.

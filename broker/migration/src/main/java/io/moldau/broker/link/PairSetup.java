@@ -125,6 +125,10 @@ record PairSetup(LinkContext link) {
                     PairChange.newBuilder().setLeave(PairChange.Step.getDefaultInstance()));
             return "The copied users, ACLs, quotas and schemas stay. The primary reports a missing standby until it gets a new one, or its link is deleted too.";
         }
+        if (deletesTopics && Pairs.is(current, PairRole.PRIMARY)) {
+            throw new LinkException(
+                    "This cluster is the primary, so its topics are no copies. Repeat the command without --delete-topics, and use that option in the standby.");
+        }
         if (pair.getContact().getPeerHasLeft()) {
             return "The other cluster had already left the pair.";
         }

@@ -21,6 +21,11 @@ record PromotionOperations(LinkContext link) {
                     "This link is a pair. To make this cluster the primary, use 'moldau link switchover %1$s' instead. Only if the primary is lost, use --force without --topics."
                             .formatted(link.name()));
         }
+        if (request.getLeaveSourceOpen()) {
+            throw new LinkException(
+                    "A pair has only one primary, so its promotion fences the other cluster and excludes --leave-source-open. For two separate clusters, first run 'moldau link delete %s' in the primary."
+                            .formatted(link.name()));
+        }
         boolean keepsRecords = request.getAcceptedList().contains(Subject.TRANSACTIONS);
         boolean hasBegun =
                 Pairs.is(current, PairRole.PROMOTING)

@@ -96,6 +96,25 @@ class StandbyWritesTest {
                 .contains("must begin with moldau-");
     }
 
+    @Test
+    void linkCommandsSendTheClientIdThatIsSet() {
+        assertThat(standby.failure("link status dr -X client.id=billing"))
+                .contains(explanation(), "begins with moldau-");
+        assertThat(standby.run("link status dr -X client.id=moldau-ops")).contains("standby");
+        assertThat(primary.run("link list -X client.id=billing")).contains("primary");
+    }
+
+    @Test
+    void optionsWithoutAnEffectInAPairAreRejected() {
+        assertThat(primary.failure("link promote dr --force --idle 5")).contains("excludes --idle");
+        assertThat(primary.failure("link promote dr --force --leave-source-open"))
+                .contains("excludes --leave-source-open");
+        assertThat(primary.failure("link delete dr --delete-topics"))
+                .contains("without --delete-topics");
+
+        assertThat(primary.image().links().pairLink()).isNotNull();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void validateOnlyAgreesWithTheRequest(boolean validatesOnly) {

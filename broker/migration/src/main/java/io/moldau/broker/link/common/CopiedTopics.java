@@ -24,8 +24,8 @@ import org.jspecify.annotations.NullMarked;
 /// Creates the copies of a link's topics, and adds their partitions. The methods block.
 @NullMarked
 public final class CopiedTopics {
-    /// How long a deleted topic is kept if the cluster has no trash. The deletion may be the
-    /// mistake for which the standby exists.
+    /// How long a deleted topic is kept unless `topic.trash.retention.ms` is set. The deletion may
+    /// be the mistake for which the standby exists.
     private static final Duration TRASH_RETENTION = Duration.ofDays(1);
 
     private final LinkContext link;
@@ -37,8 +37,11 @@ public final class CopiedTopics {
 
     /// Returns the command that moves a copy to the trash.
     public TrashTopic trash(LinkedTopic copy) {
-        long configuredMs = link.settings().get().getLong(LogSettings.TOPIC_TRASH_RETENTION_MS);
-        long retentionMs = configuredMs > 0 ? configuredMs : TRASH_RETENTION.toMillis();
+        var settings = link.settings().get();
+        long retentionMs =
+                settings.isSet(LogSettings.TOPIC_TRASH_RETENTION_MS)
+                        ? settings.getLong(LogSettings.TOPIC_TRASH_RETENTION_MS)
+                        : TRASH_RETENTION.toMillis();
         long nowMs = link.clock().wallMs();
         return new TrashTopic(
                 Uuid.fromString(copy.getTopicId()),
