@@ -16,6 +16,7 @@ import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.Role;
 import io.moldau.proto.link.Link;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -41,17 +42,51 @@ public final class LinkManager implements ImageListener, AutoCloseable {
             boolean canReadMetadata,
             Collection<LinkedTopicStats> topics) {}
 
-    private record Running(
-            LinkWorker worker,
-            LinkController controller,
-            PeerMonitor monitor,
-            WriteGateRenewer renewer,
-            List<Thread> threads) {
+    /// The threads of one link. Guarded by the manager, until it is removed or closed.
+    private static final class Running {
+        final LinkContext context;
+        final LinkWorker worker;
+        final LinkController controller;
+        final List<Thread> threads = new ArrayList<>();
+
+        /// Null until the link is part of a pair.
+        private @Nullable PeerMonitor monitor;
+
+        private @Nullable WriteGateRenewer renewer;
+
+        Running(LinkContext context, LinkWorker worker, LinkController controller) {
+            this.context = context;
+            this.worker = worker;
+            this.controller = controller;
+            start("", worker);
+            start("-controller", controller);
+        }
+
+        private void start(String suffix, Runnable task) {
+            var name = "link-" + context.name() + suffix;
+            threads.add(Thread.ofPlatform().daemon(true).name(name).start(task));
+        }
+
+        void onChanged(Link current) {
+            if (monitor != null) {
+                monitor.onChanged(current);
+            } else if (current.hasPair()) {
+                monitor = new PeerMonitor(context);
+                renewer = new WriteGateRenewer(context, monitor);
+                start("-peer", monitor);
+                start("-gate", renewer);
+            }
+            worker.wake();
+            controller.wake();
+        }
+
         void stop() {
             worker.stop();
             controller.stop();
-            renewer.stop();
-            monitor.stop();
+            if (renewer != null && monitor != null) {
+                renewer.stop();
+                monitor.stop();
+            }
         }
     }
 
@@ -114,10 +149,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
             }
         }
         for (var current : links.values()) {
-            var link = running.computeIfAbsent(current.getName(), this::startLink);
-            link.monitor().onChanged(current);
-            link.worker().wake();
-            link.controller().wake();
+            running.computeIfAbsent(current.getName(), this::startLink).onChanged(current);
         }
     }
 
@@ -129,20 +161,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
                         replicaManager,
                         (image, current) ->
                                 PartitionPromoter.run(context, replicaManager, image, current));
-        var controller = new LinkController(context, probes, controllerRole);
-        var monitor = new PeerMonitor(context);
-        var renewer = new WriteGateRenewer(context, monitor);
-        var threads = Thread.ofPlatform().daemon(true);
-        return new Running(
-                worker,
-                controller,
-                monitor,
-                renewer,
-                List.of(
-                        threads.name("link-" + name + "-peer").start(monitor),
-                        threads.name("link-" + name + "-gate").start(renewer),
-                        threads.name("link-" + name).start(worker),
-                        threads.name("link-" + name + "-controller").start(controller)));
+        return new Running(context, worker, new LinkController(context, probes, controllerRole));
     }
 
     private synchronized Map<String, Running> snapshot() {
@@ -155,7 +174,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
                 .map(each -> {
                     var name = each.getKey();
                     var link = links.link(name);
-                    var worker = each.getValue().worker();
+                    var worker = each.getValue().worker;
                     return new LinkStats(
                             name,
                             worker.copiedBytes(),
@@ -182,7 +201,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
                 worker.stop(STOP_TIMEOUT);
             }
             for (var link : links) {
-                for (var thread : link.threads()) {
+                for (var thread : link.threads) {
                     var _ = thread.join(STOP_TIMEOUT);
                 }
             }

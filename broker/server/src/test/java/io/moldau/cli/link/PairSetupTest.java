@@ -34,6 +34,10 @@ class PairSetupTest {
                 .contains("both name the cluster");
         standby.run("link create dr --from " + primary.address());
         standby.awaitRecords("orders", "0=a");
+        assertThat(Thread.getAllStackTraces().keySet())
+                .extracting(Thread::getName)
+                .contains("link-dr")
+                .doesNotContain("link-dr-peer", "link-dr-gate");
         var topicId = standby.image().topic("orders").id();
 
         standby.standByFor(primary);
