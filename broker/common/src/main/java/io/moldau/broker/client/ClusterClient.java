@@ -324,7 +324,8 @@ public final class ClusterClient implements AutoCloseable {
                     case NOT_CONNECTED -> "cannot connect to " + broker;
                     case READY, EXPIRED, FAILED_SEND, LOCAL_CLOSE ->
                             "%s closed the connection".formatted(broker);
-                });
+                },
+                closed.exception());
     }
 
     private void disconnect(HostPort broker) {

@@ -67,7 +67,7 @@ public final class LinkService {
                     .build();
         } catch (LinkException e) {
             return error(e.getMessage(), e.isRetriable()).toBuilder()
-                    .setNotInPair(e.isNotInPair())
+                    .setNotInPair(e.is(LinkException.Kind.NOT_IN_PAIR))
                     .build();
         }
     }

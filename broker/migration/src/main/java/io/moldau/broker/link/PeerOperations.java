@@ -106,9 +106,10 @@ record PeerOperations(
                 || !current.hasPair()
                 || !current.getSourceClusterId().equals(request.getClusterId())
                 || !current.getPair().getOwn().getPairId().equals(request.getState().getPairId())) {
-            throw LinkException.notInPair(
+            throw new LinkException(
                     "the cluster %s is not part of this pair. Its link %s was deleted, or has another standby, or the address belongs to another cluster"
-                            .formatted(link.image().clusterId(), link.name()));
+                            .formatted(link.image().clusterId(), link.name()),
+                    LinkException.Kind.NOT_IN_PAIR);
         }
     }
 }

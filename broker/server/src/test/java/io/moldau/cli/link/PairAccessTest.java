@@ -146,6 +146,11 @@ class PairAccessTest {
         start();
         pair.create();
         setPassword(first, "link", "rotated");
+        awaitStatus(second, "authentication with");
+        awaitStatus(
+                second,
+                "moldau link create dr --standby --from %s --source-config FILE"
+                        .formatted(first.address(1)));
         second.run("link resume dr --source-config " + pair.loginFile("link", "rotated"));
         awaitStatus(second, "link keeps its former password");
         assertThat(pair.acceptsLogin(second, "link", LINK_PASSWORD)).isTrue();
@@ -216,6 +221,65 @@ class PairAccessTest {
                 var envelope = LinkRequest.newBuilder().setLink("dr").setPeer(request);
                 assertThatThrownBy(() -> peer.send(envelope)).hasMessage(PeerClient.DENIED);
             }
+            var own = link.getPair().getOwn();
+            for (long epoch : List.of(own.getEpoch(), own.getEpoch() + 2)) {
+                var claim =
+                        PeerRequest.newBuilder()
+                                .setClusterId(second.image().clusterId())
+                                .setState(
+                                        own.toBuilder().setRole(PairRole.PRIMARY).setEpoch(epoch));
+                var envelope = LinkRequest.newBuilder().setLink("dr").setPeer(claim);
+                assertThatThrownBy(() -> peer.send(envelope)).hasMessage(PeerClient.DENIED);
+            }
         }
+        first.produce("orders", "b");
+
+        // The primary still learns of a real promotion, because it asks the other cluster itself.
+        second.run("link promote dr --force");
+        first.awaitRole(PairRole.FENCED);
+    }
+
+    private String asLink(LinkNode node) throws Exception {
+        return " --command-config %s -b %s"
+                .formatted(pair.loginFile("link", LINK_PASSWORD), node.address(1));
+    }
+
+    @Test
+    void promotionThatMayTruncateNeedsDeleteOnTheTopics() throws Exception {
+        start();
+        pair.create();
+        var promote = "link promote dr --force" + asLink(second);
+
+        assertThat(second.failure(promote)).contains("operation Delete", "--accept transactions");
+
+        second.awaitRole(PairRole.STANDBY);
+        assertThat(second.run(promote + " --accept transactions")).contains("now the primary");
+    }
+
+    @Test
+    void savedRecordsOfADeletedTopicAreNotOpenToTheUsersOfANewOneWithItsName() throws Exception {
+        start();
+        setPassword(first, "ann", "secret");
+        first.run("acls allow --principal ann --operation All --topic orders");
+        pair.create();
+        second.run("link pause dr");
+        // The first record completes the fetch that was in flight.
+        first.produce("orders", "x".repeat(100_000), "confidential");
+        second.run("link promote dr --force");
+        first.run("link failback dr");
+        first.run("link switchover dr");
+        var asAnn =
+                " --command-config %s -b %s"
+                        .formatted(pair.loginFile("ann", "secret"), first.address(1));
+        assertThat(first.run("strays export orders" + asAnn)).contains("confidential");
+
+        first.admin().deleteTopics(List.of("orders")).all().get();
+        first.createTopic("orders", Map.of());
+
+        assertThat(first.failure("strays export orders" + asAnn))
+                .contains("ALTER on the cluster")
+                .doesNotContain("confidential");
+        assertThat(first.failure("strays discard orders" + asAnn)).contains("ALTER on the cluster");
+        assertThat(first.run("strays export orders" + asLink(first))).contains("confidential");
     }
 }

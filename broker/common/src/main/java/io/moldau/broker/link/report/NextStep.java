@@ -24,6 +24,9 @@ public record NextStep(String purpose, String command) {
                     ? own.run("To end the pair, unless you create a new standby", "delete")
                     : own.promote("To keep the topics as a separate cluster");
         }
+        if (link.getPair().getContact().getLoginRejected() && !Pairs.is(link, PairRole.PROMOTING)) {
+            return ofRejectedLogin(status, own);
+        }
         return switch (link.getPair().getOwn().getRole()) {
             case PRIMARY -> ofPrimary(status, peer);
             case STANDBY, UNRECOGNIZED -> ofStandby(status, own);
@@ -36,6 +39,31 @@ public record NextStep(String purpose, String command) {
                                     "failback");
             case REJOINING -> own.run("To follow the failback", "failback");
         };
+    }
+
+    /// Only a repeated `create` also gives the primary the new password, and it replaces all
+    /// options.
+    private static NextStep ofRejectedLogin(PairStatus status, Cluster own) {
+        var link = status.progress().link();
+        var purpose = "The other cluster rejects the link's login. To store the current password";
+        if (!Pairs.is(link, PairRole.STANDBY)) {
+            return own.step(purpose, "link resume %s --source-config FILE".formatted(own.link));
+        }
+        var settings = link.getSettings();
+        var words =
+                new StringBuilder(
+                        "link create %s --standby --from %s --source-config FILE"
+                                .formatted(own.link, quote(settings.getBootstrapServers())));
+        if (!status.ownAddress().isEmpty()) {
+            words.append(" --standby-address ").append(quote(status.ownAddress()));
+        }
+        if (settings.getThrottleBytes() > 0) {
+            words.append(" --throttle ").append(settings.getThrottleBytes());
+        }
+        if (settings.getAllowsWeakerProtection()) {
+            words.append(" --allow-weaker-protection");
+        }
+        return own.step(purpose + " in both clusters", words.toString());
     }
 
     private static NextStep ofPrimary(PairStatus status, Cluster peer) {

@@ -4,10 +4,20 @@ package io.moldau.broker.link.common;
 public final class LinkException extends Exception {
     private static final long serialVersionUID = 1;
 
-    private enum Kind {
+    public enum Kind {
         PERMANENT,
+
+        /// The failure may disappear when the operation is repeated.
         RETRIABLE,
-        NOT_IN_PAIR
+
+        /// The two clusters are no longer a pair.
+        NOT_IN_PAIR,
+
+        /// The other cluster has rejected the link's credentials. Another of its nodes may not.
+        LOGIN_REJECTED,
+
+        /// The other cluster has not authorized the request.
+        DENIED
     }
 
     private final Kind kind;
@@ -16,26 +26,20 @@ public final class LinkException extends Exception {
         this(message, Kind.PERMANENT);
     }
 
-    private LinkException(String message, Kind kind) {
+    public LinkException(String message, Kind kind) {
         super(message, null, false, false);
         this.kind = kind;
     }
 
-    /// Returns a failure that may disappear when the operation is repeated.
     public static LinkException retriable(String message) {
         return new LinkException(message, Kind.RETRIABLE);
     }
 
-    /// Returns the failure of a request between two clusters that are no longer a pair.
-    public static LinkException notInPair(String message) {
-        return new LinkException(message, Kind.NOT_IN_PAIR);
-    }
-
-    public boolean isNotInPair() {
-        return kind == Kind.NOT_IN_PAIR;
+    public boolean is(Kind expected) {
+        return kind == expected;
     }
 
     public boolean isRetriable() {
-        return kind == Kind.RETRIABLE;
+        return kind == Kind.RETRIABLE || kind == Kind.LOGIN_REJECTED;
     }
 }

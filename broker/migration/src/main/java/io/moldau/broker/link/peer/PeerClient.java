@@ -4,6 +4,8 @@ import io.moldau.broker.client.ClusterClient;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.LinkException.Kind;
+import io.moldau.env.FailureCauses;
 import io.moldau.env.HostPort;
 import io.moldau.metadata.FeatureLevel;
 import io.moldau.proto.link.LinkRequest;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.message.EnvelopeRequestData;
 import org.apache.kafka.common.message.EnvelopeResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -90,14 +93,18 @@ public final class PeerClient implements AutoCloseable {
             }
             var message = "the other cluster has responded: " + response.getError();
             if (response.getNotInPair()) {
-                throw LinkException.notInPair(message);
+                throw new LinkException(message, Kind.NOT_IN_PAIR);
             }
             throw response.getRetriable()
                     ? LinkException.retriable(message)
                     : new LinkException(message);
         } catch (IOException e) {
             chooseAnother();
-            throw LinkException.retriable("cannot reach the other cluster: " + config.describe(e));
+            throw new LinkException(
+                    "cannot reach the other cluster: " + config.describe(e),
+                    FailureCauses.hasCause(e, SaslAuthenticationException.class)
+                            ? Kind.LOGIN_REJECTED
+                            : Kind.RETRIABLE);
         } finally {
             lock.unlock();
         }
@@ -121,7 +128,7 @@ public final class PeerClient implements AutoCloseable {
                                         .setRequestData(ByteBuffer.wrap(request.toByteArray())));
         return switch (Errors.forCode(envelope.errorCode())) {
             case NONE -> LinkResponse.parseFrom(envelope.responseData());
-            case CLUSTER_AUTHORIZATION_FAILED -> throw new LinkException(DENIED);
+            case CLUSTER_AUTHORIZATION_FAILED -> throw new LinkException(DENIED, Kind.DENIED);
             default -> throw new IOException(ClusterClient.describe(envelope.errorCode()));
         };
     }

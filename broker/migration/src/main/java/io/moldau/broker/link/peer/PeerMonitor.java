@@ -3,6 +3,7 @@ package io.moldau.broker.link.peer;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.LinkException.Kind;
 import io.moldau.broker.link.common.Signal;
 import io.moldau.env.Tasks;
 import io.moldau.proto.link.Contact;
@@ -77,7 +78,10 @@ public final class PeerMonitor implements Runnable {
             if (isController && !signal.isStopped() && !problem.equals(stored.getProblem())) {
                 record(
                         current,
-                        stored.toBuilder().setProblem(problem).setPeerHasLeft(e.isNotInPair()));
+                        stored.toBuilder()
+                                .setProblem(problem)
+                                .setPeerHasLeft(e.is(Kind.NOT_IN_PAIR))
+                                .setLoginRejected(e.is(Kind.LOGIN_REJECTED)));
             }
         }
     }

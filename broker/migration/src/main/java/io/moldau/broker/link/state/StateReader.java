@@ -54,7 +54,7 @@ final class StateReader {
                     response.getSerial(),
                     response.getLogin());
         } catch (LinkException e) {
-            if (!PeerClient.DENIED.equals(e.getMessage())) {
+            if (!e.is(LinkException.Kind.DENIED)) {
                 throw e;
             }
         }
