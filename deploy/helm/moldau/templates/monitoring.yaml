@@ -46,7 +46,12 @@ spec:
 {{- range .rules }}
 {{- $expr := replace `{job="moldau"}` "" .expr }}
 {{- $expr = regexReplaceAll `\b(up|(?:kafka|moldau|process)_\w+)\b` $expr (printf `${1}{job="%s"}` $job) }}
-{{- $_ := set . "expr" (replace "}{" "," $expr) }}
+{{- $expr = replace "}{" "," $expr }}
+{{- if eq .alert "MoldauTwoPrimaries" }}
+{{- /* The other cluster is another job, so only the result is restricted, to this release's pair. */}}
+{{- $expr = printf `%s and on (pair_id) moldau_pair_role{job="%s"}` .expr $job }}
+{{- end }}
+{{- $_ := set . "expr" $expr }}
 {{- $_ := set .labels "job" $job }}
 {{- $_ := set .labels "namespace" $.Release.Namespace }}
 {{- end }}

@@ -7,6 +7,7 @@ import io.moldau.chaos.run.AcceptanceSupport;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Renders the chart without an API server.
 class HelmChartTest {
+    private static final String TWO_PRIMARIES =
+            "count by (link, pair_id) (max by (link, pair_id, cluster_id) (moldau_pair_role{role=\"primary\"})) > 1 and on (pair_id) moldau_pair_role{job=\"prod/moldau\"}";
+
     private static final String HEADER =
             """
             # Generated from deploy/helm/moldau; CONTRIBUTING.md has the command. See docs/operate/kubernetes.md.
@@ -247,15 +251,24 @@ class HelmChartTest {
                 .contains("\nversion: " + version.group(1) + "\n");
     }
 
-    @Test
-    void everyMetricOfTheRulesIsRestrictedToTheRelease() throws Exception {
+    private List<String> alertExpressions() throws Exception {
         var rules = secured("-n prod -s templates/monitoring.yaml").assertSuccess();
+        return Pattern.compile("(?s)expr:(.*?)\n +(for|labels):")
+                .matcher(rules)
+                .results()
+                .map(found -> found.group(1).strip().replaceAll("\\s+", " "))
+                .toList();
+    }
+
+    @Test
+    void twoPrimariesAreCountedInAllJobsButOnlyForThePairOfTheRelease() throws Exception {
+        assertThat(alertExpressions()).contains(TWO_PRIMARIES);
+    }
+
+    @Test
+    void everyOtherMetricOfTheRulesIsRestrictedToTheRelease() throws Exception {
         var expressions =
-                Pattern.compile("(?s)expr:(.*?)\n +(for|labels):")
-                        .matcher(rules)
-                        .results()
-                        .map(found -> found.group(1))
-                        .toList();
+                alertExpressions().stream().filter(each -> !each.equals(TWO_PRIMARIES)).toList();
 
         assertThat(expressions)
                 .hasSizeGreaterThan(20)
