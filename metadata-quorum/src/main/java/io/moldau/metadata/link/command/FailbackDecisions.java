@@ -1,8 +1,8 @@
 package io.moldau.metadata.link.command;
 
 import static io.moldau.metadata.decision.Decision.done;
-import static io.moldau.metadata.link.command.LinkDecisions.invalid;
-import static io.moldau.metadata.link.command.LinkDecisions.put;
+import static io.moldau.metadata.link.command.LinkEdits.invalid;
+import static io.moldau.metadata.link.command.LinkEdits.put;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.decision.Decision;

@@ -1,24 +1,21 @@
 package io.moldau.metadata.link.command;
 
-import static io.moldau.metadata.decision.Decision.done;
+import static io.moldau.metadata.link.command.LinkEdits.invalid;
+import static io.moldau.metadata.link.command.LinkEdits.put;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
-import io.moldau.metadata.ImageEdit;
 import io.moldau.metadata.MetadataCommand.ChangeLink;
 import io.moldau.metadata.decision.Decision;
 import io.moldau.metadata.decision.FeatureDecisions;
-import io.moldau.metadata.decision.SchemaIdDecisions;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.AlterLink;
-import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.Cutover;
 import io.moldau.proto.link.CutoverResult;
 import io.moldau.proto.link.EndCutover;
 import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
-import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.PairRole;
 import io.moldau.proto.link.TrackCopies;
@@ -26,18 +23,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.TreeSet;
-import org.apache.kafka.common.protocol.Errors;
 
 /// Applies the commands that change a cluster link as a whole, and dispatches those for its topics.
 public final class LinkDecisions {
-    private static final int LINKS_MAX = 16;
-
-    /// Each cluster takes one of these ranges of producer IDs at random, so that two clusters with
-    /// links do not use the same IDs. All ranges end below 2^53, which JSON numbers can represent.
-    private static final int PRODUCER_ID_RANGES = 1 << 20;
-
-    private static final long PRODUCER_ID_RANGE_SIZE = 1L << 32;
-
     private LinkDecisions() {}
 
     public static Decision decide(ChangeLink command, ClusterImage image) {
@@ -49,7 +37,7 @@ public final class LinkDecisions {
         if (change.hasCreate()) {
             return change.getCreate().hasPair()
                     ? new PairCreation(change.getLink(), change.getCreate(), image).decide()
-                    : create(change.getLink(), change.getCreate(), image);
+                    : LinkCreation.create(change.getLink(), change.getCreate(), image);
         }
         if (change.hasReportRewinds()) {
             return new RewindDecisions(image).report(change.getReportRewinds());
@@ -104,44 +92,6 @@ public final class LinkDecisions {
             case CREATE, REPORT_REWINDS, KIND_NOT_SET ->
                     invalid(image, "The link command is not supported.");
         };
-    }
-
-    static Decision create(String name, CreateLink command, ClusterImage image) {
-        var links = image.links();
-        if (links.link(name) != null) {
-            return invalid(image, "The link %s already exists.".formatted(name));
-        }
-        if (name.isEmpty()) {
-            return invalid(image, "The name of a link must not be empty.");
-        }
-        var pair = links.pairLink();
-        if (pair != null) {
-            return invalid(
-                    image,
-                    "A primary or standby can have no other link, and this cluster is part of the pair %s."
-                            .formatted(pair.getName()));
-        }
-        if (links.links().size() >= LINKS_MAX) {
-            return invalid(
-                    image,
-                    "A cluster can have at most %s links; delete one first.".formatted(LINKS_MAX));
-        }
-        var edit = new ImageEdit(image);
-        long nextProducerId = image.parts().nextProducerId();
-        if (nextProducerId < Links.PRODUCER_ID_FLOOR) {
-            long range = Math.floorMod(command.getSeed(), PRODUCER_ID_RANGES);
-            edit.nextProducerId(Links.PRODUCER_ID_FLOOR + range * PRODUCER_ID_RANGE_SIZE);
-            links = new Links(links.links(), links.topics(), nextProducerId, links.rewinds());
-        }
-        var link =
-                Link.newBuilder()
-                        .setName(name)
-                        .setSettings(command.getSettings())
-                        .setSourceClusterId(command.getSourceClusterId());
-        return done(
-                SchemaIdDecisions.separate(
-                        edit.links(links.with(link.build())).build(),
-                        command.getSchemaIdRangesList()));
     }
 
     private static Decision alter(Link link, AlterLink command, ClusterImage image) {
@@ -303,7 +253,8 @@ public final class LinkDecisions {
             return put(decided, image);
         }
         if (!link.getCutover().getToSource()) {
-            return promote(ended, topics, link.getCutover().getTopicsCount() == 0, image);
+            return LinkedTopicDecisions.promoteAll(
+                    ended, topics, link.getCutover().getTopicsCount() == 0, image);
         }
         var links = image.links().with(ended.build());
         for (var topic : topics) {
@@ -324,20 +275,7 @@ public final class LinkDecisions {
             // This rejects what the link's controller has read in the source and not yet copied.
             forced.setCutoverId(link.getCutoverId() + 1);
         }
-        return promote(forced, topics, names.isEmpty(), image);
-    }
-
-    static Decision promote(
-            Link.Builder link, List<LinkedTopic> topics, boolean isAll, ClusterImage image) {
-        if (isAll) {
-            link.setPromoted(true).clearReport();
-        }
-        var edit = new ImageEdit(image);
-        var links = image.links().with(link.build());
-        for (var topic : topics) {
-            links = links.with(LinkedTopicDecisions.promote(topic, image, edit));
-        }
-        return done(edit.links(links).build());
+        return LinkedTopicDecisions.promoteAll(forced, topics, names.isEmpty(), image);
     }
 
     private static Decision reverse(Link link, List<String> names, ClusterImage image) {
@@ -358,17 +296,5 @@ public final class LinkDecisions {
             links = links.with(reversed.build());
         }
         return put(links, image);
-    }
-
-    static Decision put(Link.Builder link, ClusterImage image) {
-        return put(image.links().with(link.build()), image);
-    }
-
-    static Decision put(Links links, ClusterImage image) {
-        return done(new ImageEdit(image).links(links).build());
-    }
-
-    static Decision invalid(ClusterImage image, String message) {
-        return Decision.rejected(image, Errors.INVALID_REQUEST, message);
     }
 }

@@ -1,8 +1,8 @@
 package io.moldau.metadata.link.command;
 
 import static io.moldau.metadata.decision.Decision.done;
-import static io.moldau.metadata.link.command.LinkDecisions.invalid;
-import static io.moldau.metadata.link.command.LinkDecisions.put;
+import static io.moldau.metadata.link.command.LinkEdits.invalid;
+import static io.moldau.metadata.link.command.LinkEdits.put;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.FeatureLevel;
@@ -255,5 +255,18 @@ final class LinkedTopicDecisions {
         } catch (IllegalArgumentException _) {
             return null;
         }
+    }
+
+    static Decision promoteAll(
+            Link.Builder link, List<LinkedTopic> topics, boolean isAll, ClusterImage image) {
+        if (isAll) {
+            link.setPromoted(true).clearReport();
+        }
+        var edit = new ImageEdit(image);
+        var links = image.links().with(link.build());
+        for (var topic : topics) {
+            links = links.with(promote(topic, image, edit));
+        }
+        return done(edit.links(links).build());
     }
 }

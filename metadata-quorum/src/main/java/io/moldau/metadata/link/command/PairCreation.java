@@ -1,7 +1,7 @@
 package io.moldau.metadata.link.command;
 
-import static io.moldau.metadata.link.command.LinkDecisions.invalid;
-import static io.moldau.metadata.link.command.LinkDecisions.put;
+import static io.moldau.metadata.link.command.LinkEdits.invalid;
+import static io.moldau.metadata.link.command.LinkEdits.put;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.Outcome;
@@ -118,7 +118,7 @@ record PairCreation(String name, CreateLink command, ClusterImage image) {
         }
         var linked =
                 image.links().link(name) == null
-                        ? LinkDecisions.create(name, command, image)
+                        ? LinkCreation.create(name, command, image)
                         : Decision.done(image);
         if (linked.outcome() instanceof Outcome.Rejected) {
             return linked;

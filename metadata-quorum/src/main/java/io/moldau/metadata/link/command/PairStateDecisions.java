@@ -1,6 +1,6 @@
 package io.moldau.metadata.link.command;
 
-import static io.moldau.metadata.link.command.LinkDecisions.put;
+import static io.moldau.metadata.link.command.LinkEdits.put;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.decision.Decision;

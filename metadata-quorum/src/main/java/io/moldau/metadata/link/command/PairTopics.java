@@ -1,7 +1,7 @@
 package io.moldau.metadata.link.command;
 
 import static io.moldau.metadata.decision.Decision.done;
-import static io.moldau.metadata.link.command.LinkDecisions.put;
+import static io.moldau.metadata.link.command.LinkEdits.put;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
@@ -27,7 +27,7 @@ final class PairTopics {
 
     /// Opens the copies for writes.
     static Decision open(Link.Builder link, ClusterImage image) {
-        return LinkDecisions.promote(
+        return LinkedTopicDecisions.promoteAll(
                 CutDecisions.withoutCut(link), copiesOf(link, image), true, image);
     }
 

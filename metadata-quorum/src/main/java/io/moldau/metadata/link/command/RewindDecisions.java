@@ -1,7 +1,7 @@
 package io.moldau.metadata.link.command;
 
 import static io.moldau.metadata.decision.Decision.done;
-import static io.moldau.metadata.link.command.LinkDecisions.invalid;
+import static io.moldau.metadata.link.command.LinkEdits.invalid;
 
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.ImageEdit;
