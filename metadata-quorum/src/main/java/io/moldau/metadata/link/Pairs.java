@@ -65,6 +65,12 @@ public final class Pairs {
                         && positionOf(peer.getRole()) > positionOf(known.getRole()));
     }
 
+    /// Returns true if one of two topics, in different clusters, was copied from the other.
+    public static boolean areCounterparts(
+            String topicId, String sourceTopicId, String otherId, String otherSourceId) {
+        return sourceTopicId.equals(otherId) || otherSourceId.equals(topicId);
+    }
+
     /// Returns the value of the pair's `StateSerial` in its current epoch.
     public static long serialOf(Pair pair) {
         var serial = pair.getStateSerial();

@@ -2,7 +2,7 @@ package io.moldau.broker.limits;
 
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.ForwardingStore;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.AlterQuotas;
@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A [MetadataStore] that rejects commands which would create state beyond a limit. Commands that
 /// delete state, or change it without enlarging it, always pass. Thread-safe.
-public final class LimitedStore implements MetadataStore {
-    private final MetadataStore store;
+public final class LimitedStore extends ForwardingStore {
     private final Supplier<BrokerConfig> settings;
     private final MetadataMemory memory;
     private final Map<ResourceLimit, Usage> usage = new EnumMap<>(ResourceLimit.class);
@@ -60,7 +59,7 @@ public final class LimitedStore implements MetadataStore {
 
     public LimitedStore(
             MetadataStore store, Supplier<BrokerConfig> settings, MetadataMemory memory) {
-        this.store = store;
+        super(store);
         this.memory = memory;
         this.settings = settings;
         StateCounts.IN_IMAGE.forEach((limit, counter) -> usage.put(limit, new Usage(counter)));
@@ -97,11 +96,6 @@ public final class LimitedStore implements MetadataStore {
     private static CompletableFuture<Outcome> reject(
             MetadataCommand command, Outcome.Rejected rejection) {
         return CompletableFuture.completedFuture(RetriableRejections.of(command, rejection));
-    }
-
-    @Override
-    public Outcome.@Nullable Rejected checkFence(MetadataCommand command) {
-        return store.checkFence(command);
     }
 
     @Override
@@ -258,30 +252,5 @@ public final class LimitedStore implements MetadataStore {
     private static boolean hasArbitraryName(ConfigResource resource) {
         return resource.type() == ConfigResource.Type.GROUP
                 || resource.type() == ConfigResource.Type.CLIENT_METRICS;
-    }
-
-    @Override
-    public ClusterImage image() {
-        return store.image();
-    }
-
-    @Override
-    public CommittedOffsets offsets() {
-        return store.offsets();
-    }
-
-    @Override
-    public CompletableFuture<?> barrier() {
-        return store.barrier();
-    }
-
-    @Override
-    public boolean hasLeader() {
-        return store.hasLeader();
-    }
-
-    @Override
-    public long failoverMs() {
-        return store.failoverMs();
     }
 }

@@ -1,7 +1,7 @@
 package io.moldau.broker.pair;
 
 import io.moldau.metadata.ClusterImage;
-import io.moldau.metadata.CommittedOffsets;
+import io.moldau.metadata.ForwardingStore;
 import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataStore;
 import io.moldau.metadata.Outcome;
@@ -14,7 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A [MetadataStore] that rejects the writes which the node's [WriteGate] stops. Thread-safe.
 @NullMarked
-public record GatedStore(MetadataStore store, WriteGate gate) implements MetadataStore {
+public final class GatedStore extends ForwardingStore {
+    private final WriteGate gate;
+
+    public GatedStore(MetadataStore store, WriteGate gate) {
+        super(store);
+        this.gate = gate;
+    }
+
     /// The role in the metadata is left to the quorum, which may know a newer one than this node.
     @Override
     public CompletableFuture<Outcome> submit(Role role, MetadataCommand command) {
@@ -39,30 +46,5 @@ public record GatedStore(MetadataStore store, WriteGate gate) implements Metadat
         var link = image.links().pairLink();
         var refusal = link == null ? null : gate.check(link);
         return refusal == null ? null : PairFence.reject(refusal, role, command, image);
-    }
-
-    @Override
-    public ClusterImage image() {
-        return store.image();
-    }
-
-    @Override
-    public CommittedOffsets offsets() {
-        return store.offsets();
-    }
-
-    @Override
-    public CompletableFuture<?> barrier() {
-        return store.barrier();
-    }
-
-    @Override
-    public boolean hasLeader() {
-        return store.hasLeader();
-    }
-
-    @Override
-    public long failoverMs() {
-        return store.failoverMs();
     }
 }

@@ -62,11 +62,11 @@ public final class ReplicaManager {
     private final Object membership = new Object();
 
     private final PendingDeletions deletions;
+    private final WriteGate writeGate;
     private final FetchesAwaitingEpoch awaitingEpoch = new FetchesAwaitingEpoch();
     private final PartitionIndex index = new PartitionIndex();
     private final NodeTraffic traffic = new NodeTraffic();
     private volatile ReplicationPeers peers = ReplicationPeers.NONE;
-    private volatile WriteGate writeGate;
     private volatile ReplicationQuotas quotas = ReplicationQuotas.NONE;
     private volatile @Nullable Set<PartitionId> remainingLeaderships;
     private volatile OffsetsTopicCopy offsetsTopic = OffsetsTopicCopy.NONE;
@@ -77,6 +77,24 @@ public final class ReplicaManager {
     private int recoveryThreads;
     private @Nullable SyncedTopicsTracker syncedTopics;
 
+    /// For a node whose cluster is never part of a pair.
+    public ReplicaManager(
+            int nodeId,
+            Shards shards,
+            LogManager logManager,
+            Clock clock,
+            Function<String, LogConfig> configOf,
+            ToIntBiFunction<TopicPartition, ClusterImage> minInsyncReplicasIn) {
+        this(
+                nodeId,
+                shards,
+                logManager,
+                clock,
+                configOf,
+                minInsyncReplicasIn,
+                new WriteGate(clock));
+    }
+
     /// @param configOf returns the log config for a topic name
     /// @param minInsyncReplicasIn returns a partition's `min.insync.replicas` from the same image
     ///   that names the leader, because a stale leader must not use a newer value
@@ -86,7 +104,8 @@ public final class ReplicaManager {
             LogManager logManager,
             Clock clock,
             Function<String, LogConfig> configOf,
-            ToIntBiFunction<TopicPartition, ClusterImage> minInsyncReplicasIn) {
+            ToIntBiFunction<TopicPartition, ClusterImage> minInsyncReplicasIn,
+            WriteGate writeGate) {
         this.nodeId = nodeId;
         this.shards = shards;
         this.logManager = logManager;
@@ -94,7 +113,7 @@ public final class ReplicaManager {
         this.configOf = configOf;
         this.minInsyncReplicasIn = minInsyncReplicasIn;
         this.clock = clock;
-        this.writeGate = new WriteGate(clock);
+        this.writeGate = writeGate;
         this.appendScheduler = new AppendScheduler(shards.all().size(), clock);
     }
 
@@ -161,11 +180,6 @@ public final class ReplicaManager {
 
     private boolean isLocalReplica(PartitionImage partition) {
         return partition.replicas().contains(nodeId);
-    }
-
-    /// Must be called before the first image.
-    public void setWriteGate(WriteGate gate) {
-        writeGate = gate;
     }
 
     /// Sets the quotas for out-of-sync replicas. Must be called before [ReplicationService] starts.

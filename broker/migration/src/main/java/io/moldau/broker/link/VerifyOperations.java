@@ -1,5 +1,6 @@
 package io.moldau.broker.link;
 
+import io.moldau.broker.link.client.MoldauRequests;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -9,7 +10,6 @@ import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.link.sync.SourceCheck;
 import io.moldau.broker.partition.PartitionLookup;
 import io.moldau.broker.partition.ReplicaManager;
-import io.moldau.metadata.FeatureLevel;
 import io.moldau.metadata.TopicImage;
 import io.moldau.proto.link.CompareRequest;
 import io.moldau.proto.link.Comparison;
@@ -82,8 +82,7 @@ final class VerifyOperations {
             var brokers = new ArrayList<>(client.metadata(List.of()).brokers());
             brokers.add(client.anyBroker());
             for (var broker : brokers) {
-                if (client.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME)
-                        != null) {
+                if (MoldauRequests.highestLevel(client, broker) != 0) {
                     throw new LinkException(
                             "%s is a node of this cluster. Start Kafka with other listeners and advertised.listeners, and name those with --from."
                                     .formatted(broker));

@@ -162,8 +162,8 @@ final class StorageSubsystem implements Subsystem {
                         logManager,
                         node.clock(),
                         settings::logConfig,
-                        PartitionRules::minIsrOf);
-        replicaManager.setWriteGate(node.writeGate());
+                        PartitionRules::minIsrOf,
+                        node.writeGate());
         replicaManager.setQuotas(
                 new ReplicationQuotas(
                         settings::overridesOf,

@@ -10,6 +10,7 @@ import io.moldau.broker.pair.WriteGate;
 import io.moldau.cli.CommandResult;
 import io.moldau.env.Clock;
 import io.moldau.metadata.link.Pairs;
+import io.moldau.metadata.link.RewindTable;
 import io.moldau.proto.link.CreateLink;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.PairChange;
@@ -222,7 +223,7 @@ class RewindClusterTest {
         assertThat(read("orders")).containsExactly("0=a", "1=d", "2=e");
 
         beginFailback();
-        rewind(Map.of("orders", Target.SAVE_ALL));
+        rewind(Map.of("orders", new Target(0, RewindTable.NO_TRUNCATION)));
         rewind(Map.of("orders", new Target(2, 2)));
         promote();
         move("orders", 3);

@@ -9,9 +9,12 @@ import io.moldau.metadata.MetadataCommand.TrashTopic;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.decision.ReplicaLoadCounter;
 import io.moldau.metadata.decision.TopicPlacement;
+import io.moldau.proto.link.AdoptTopics;
 import io.moldau.proto.link.CreateLinkedTopic;
+import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkChange;
 import io.moldau.proto.link.LinkedTopic;
+import io.moldau.proto.link.PairChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +24,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 
-/// Creates the copies of a link's topics, and adds their partitions. The methods block.
+/// Creates, grows, adopts and deletes the copies of a link's topics. The methods block.
 @NullMarked
 public final class CopiedTopics {
     /// How long a deleted topic is kept unless `topic.trash.retention.ms` is set. The deletion may
     /// be the mistake for which the standby exists.
     private static final Duration TRASH_RETENTION = Duration.ofDays(1);
+
+    private static final int TOPICS_PER_COMMAND = 1_000;
 
     private final LinkContext link;
     private final ReplicaLoadCounter load = new ReplicaLoadCounter();
@@ -35,8 +40,26 @@ public final class CopiedTopics {
         this.link = link;
     }
 
-    /// Returns the command that moves a copy to the trash.
-    public TrashTopic trash(LinkedTopic copy) {
+    /// Makes topics of a pair the copies of the primary's.
+    ///
+    /// @param sourceTopicIds by the ID in this cluster; empty for a topic without an original
+    public void adopt(Link current, Map<String, String> sourceTopicIds) throws LinkException {
+        for (var part : Parts.byCount(sourceTopicIds, TOPICS_PER_COMMAND)) {
+            link.apply(
+                    current,
+                    PairChange.newBuilder()
+                            .setAdoptTopics(AdoptTopics.newBuilder().putAllSourceTopicIds(part)));
+        }
+    }
+
+    /// Moves copies to the trash.
+    public void trash(List<LinkedTopic> copies) throws LinkException {
+        for (var outcome : copies.stream().map(this::deletionOf).map(link::submit).toList()) {
+            LinkContext.await(outcome);
+        }
+    }
+
+    private TrashTopic deletionOf(LinkedTopic copy) {
         var settings = link.settings().get();
         long retentionMs =
                 settings.isSet(LogSettings.TOPIC_TRASH_RETENTION_MS)

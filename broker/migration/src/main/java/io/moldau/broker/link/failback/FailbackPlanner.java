@@ -3,6 +3,7 @@ package io.moldau.broker.link.failback;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.failback.CommonEndSearch.Bound;
 import io.moldau.broker.link.rewind.Rewinds.Target;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CopyEnd;
 import io.moldau.proto.link.LogProbe;
 import io.moldau.proto.link.PartitionPlan;
@@ -116,7 +117,12 @@ final class FailbackPlanner {
         int ownCount = own.getPartitionCount();
         int otherCount = other.getPartitionCount();
         var reason = Reason.NONE;
-        if (otherCount == 0 || !Origins.areCounterparts(own, other)) {
+        if (otherCount == 0
+                || !Pairs.areCounterparts(
+                        own.getTopicId(),
+                        own.getSourceTopicId(),
+                        other.getTopicId(),
+                        other.getSourceTopicId())) {
             reason = Reason.ONLY_HERE;
         } else if (ownCount > otherCount) {
             reason = Reason.MORE_PARTITIONS_HERE;

@@ -3,6 +3,7 @@ package io.moldau.broker.link.failback;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.Parts;
 import io.moldau.broker.link.rewind.Rewinds;
 import io.moldau.broker.link.schema.SchemaSync;
 import io.moldau.broker.link.state.OwnState;
@@ -102,10 +103,8 @@ final class FailbackPlans {
     }
 
     private static <T> List<T> firstOf(List<T> entries, ToIntFunction<T> sizeOf) {
-        int count = 0;
-        for (long bytes = 0; count < entries.size() && bytes < STORED_BYTES_MAX; count++) {
-            bytes += sizeOf.applyAsInt(entries.get(count));
-        }
-        return entries.subList(0, count);
+        return entries.isEmpty()
+                ? entries
+                : Parts.bySize(entries, sizeOf, STORED_BYTES_MAX).getFirst();
     }
 }

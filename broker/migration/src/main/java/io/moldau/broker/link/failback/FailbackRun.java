@@ -11,7 +11,6 @@ import io.moldau.broker.link.rewind.Rewinds;
 import io.moldau.broker.link.schema.SchemaSync;
 import io.moldau.metadata.link.Links;
 import io.moldau.metadata.link.Pairs;
-import io.moldau.proto.link.AdoptTopics;
 import io.moldau.proto.link.Failback;
 import io.moldau.proto.link.Failback.Phase;
 import io.moldau.proto.link.FailbackPlan;
@@ -19,10 +18,8 @@ import io.moldau.proto.link.Link;
 import io.moldau.proto.link.LinkReport;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PairRole;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +36,6 @@ public final class FailbackRun {
 
     /// While saving is delayed, the primary may remove tombstones that the plan has counted on.
     private static final long PLAN_AGE_MS_MAX = 60_000;
-
-    private static final int TOPICS_PER_COMMAND = 1_000;
 
     public interface Connection {
         PeerClient open() throws LinkException;
@@ -151,7 +146,7 @@ public final class FailbackRun {
         }
         if (status.isDone()) {
             SchemaSync.run(link, primary.peer()); // The primary keeps those of the saved records.
-            adopt(current, plan.sourceTopicIds());
+            new CopiedTopics(link).adopt(current, plan.sourceTopicIds());
             advance(current, Phase.SAVED, FailbackPlans.withResults(stored().getPlan(), status));
             LOGGER.atInfo()
                     .addKeyValue("link", link.name())
@@ -173,23 +168,13 @@ public final class FailbackRun {
         link.apply(current, PairChange.newBuilder().setAdvanceFailback(next));
     }
 
-    private void adopt(Link current, Map<String, String> sourceTopicIds) throws LinkException {
-        for (var part :
-                sourceTopicIds.entrySet().stream()
-                        .gather(Gatherers.windowFixed(TOPICS_PER_COMMAND))
-                        .toList()) {
-            var command = AdoptTopics.newBuilder();
-            part.forEach(entry -> command.putSourceTopicIds(entry.getKey(), entry.getValue()));
-            link.apply(current, PairChange.newBuilder().setAdoptTopics(command));
-        }
-    }
-
     private void trashTopicsWithoutSource() throws LinkException {
-        for (var topic : link.topics()) {
-            if (Links.isCopy(topic) && topic.getSourceTopicId().isEmpty()) {
-                LinkContext.await(link.submit(new CopiedTopics(link).trash(topic)));
-            }
-        }
+        new CopiedTopics(link)
+                .trash(
+                        link.topics().stream()
+                                .filter(topic ->
+                                        Links.isCopy(topic) && topic.getSourceTopicId().isEmpty())
+                                .toList());
     }
 
     /// Does the work that must not delay the controller: in a primary, it prepares the failback of

@@ -5,7 +5,6 @@ import io.moldau.broker.link.common.LinkException;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PairRole;
-import io.moldau.proto.link.TopicOrigin;
 import io.moldau.proto.link.TopicOrigins;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.NullMarked;
@@ -46,10 +45,5 @@ public final class Origins {
             }
         }
         return origins.build();
-    }
-
-    static boolean areCounterparts(TopicOrigin one, TopicOrigin other) {
-        return one.getSourceTopicId().equals(other.getTopicId())
-                || other.getSourceTopicId().equals(one.getTopicId());
     }
 }

@@ -1,6 +1,7 @@
 package io.moldau.broker.link.peer;
 
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.link.client.MoldauRequests;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -13,13 +14,9 @@ import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.PeerRequest;
 import io.moldau.proto.link.PeerResponse;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
-import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -114,23 +111,16 @@ public final class PeerClient implements AutoCloseable {
             throws IOException, LinkException {
         var cluster = connect();
         var broker = node != null ? node : anyNode(cluster);
-        var levels = cluster.versionsOf(broker).supportedFeatures().find(FeatureLevel.FEATURE_NAME);
-        if (levels == null || !FeatureLevel.STANDBY_PAIRS.isIn(levels.maxVersion())) {
+        if (!FeatureLevel.STANDBY_PAIRS.isIn(MoldauRequests.highestLevel(cluster, broker))) {
             throw new LinkException(
                     "both clusters of a pair must run Moldau 0.6.0 or later, but %s does not"
                             .formatted(broker));
         }
-        var envelope =
-                (EnvelopeResponseData)
-                        cluster.sendUnadvertised(
-                                broker,
-                                new EnvelopeRequestData()
-                                        .setRequestData(ByteBuffer.wrap(request.toByteArray())));
-        return switch (Errors.forCode(envelope.errorCode())) {
-            case NONE -> LinkResponse.parseFrom(envelope.responseData());
-            case CLUSTER_AUTHORIZATION_FAILED -> throw new LinkException(DENIED, Kind.DENIED);
-            default -> throw new IOException(ClusterClient.describe(envelope.errorCode()));
-        };
+        var response = MoldauRequests.send(cluster, broker, request);
+        if (response == null) {
+            throw new LinkException(DENIED, Kind.DENIED);
+        }
+        return response;
     }
 
     /// The metadata names the nodes that are not among the bootstrap servers.

@@ -2,6 +2,7 @@ package io.moldau.broker.link.rewind;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.Parts;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.link.RewindTable;
 import io.moldau.proto.link.BeginRewinds;
@@ -34,9 +35,6 @@ public final class Rewinds {
     /// @param committingProducerIds the producers whose transaction is open at `saveFrom` and
     ///   commits in the topic anyway, so that its earlier records are not saved
     public record Target(long saveFrom, long truncateTo, Set<Long> committingProducerIds) {
-        /// Saves all records and leaves the log as it is.
-        public static final Target SAVE_ALL = new Target(0, RewindTable.NO_TRUNCATION);
-
         public Target(long saveFrom, long truncateTo) {
             this(saveFrom, truncateTo, Set.of());
         }
@@ -75,18 +73,10 @@ public final class Rewinds {
     public static Status request(
             LinkContext link, Link current, Map<TopicPartition, Target> targets)
             throws LinkException {
-        var command = BeginRewinds.newBuilder();
-        int bytes = 0;
-        for (var entry : missing(link.image(), current, targets).values()) {
-            command.addEntries(entry);
-            bytes += entry.getSerializedSize();
-            if (bytes >= COMMAND_BYTES) {
-                link.apply(current, PairChange.newBuilder().setBeginRewinds(command));
-                command.clear();
-                bytes = 0;
-            }
-        }
-        if (bytes > 0) {
+        var entries = missing(link.image(), current, targets).values();
+        for (var part :
+                Parts.bySize(entries, BeginRewinds.Entry::getSerializedSize, COMMAND_BYTES)) {
+            var command = BeginRewinds.newBuilder().addAllEntries(part);
             link.apply(current, PairChange.newBuilder().setBeginRewinds(command));
         }
         var image = link.image();

@@ -1,5 +1,7 @@
 package io.moldau.broker.link.schema;
 
+import io.moldau.broker.link.common.Hash;
+import io.moldau.broker.link.common.Parts;
 import io.moldau.metadata.schema.SchemaId;
 import io.moldau.metadata.schema.SchemasImage;
 import io.moldau.metadata.schema.StoredSchema;
@@ -132,17 +134,15 @@ final class OwnSchemas {
     List<LostSchemas> nextOffers() {
         var entries = new ArrayList<LostSchemas.Entry>();
         schemas.forEach(schema -> offer(schema, local.uses().get(schema.key()), false, entries));
-        var offers = new ArrayList<LostSchemas.Builder>();
-        long bytes = 0;
-        for (var entry : entries) {
-            if (offers.isEmpty() || bytes > SchemaOperations.PAGE_BYTES) {
-                offers.add(LostSchemas.newBuilder().setIsFailback(isFailback));
-                bytes = 0;
-            }
-            offers.getLast().addEntries(entry);
-            bytes += entry.getSerializedSize();
-        }
-        return offers.stream().map(LostSchemas.Builder::build).toList();
+        return Parts.bySize(
+                        entries, LostSchemas.Entry::getSerializedSize, SchemaOperations.PAGE_BYTES)
+                .stream()
+                .map(part ->
+                        LostSchemas.newBuilder()
+                                .setIsFailback(isFailback)
+                                .addAllEntries(part)
+                                .build())
+                .toList();
     }
 
     private void offer(

@@ -1,5 +1,6 @@
 package io.moldau.broker.link.schema;
 
+import io.moldau.broker.link.common.Hash;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.metadata.schema.Contexts;

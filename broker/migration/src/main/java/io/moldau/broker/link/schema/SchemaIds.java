@@ -1,6 +1,7 @@
 package io.moldau.broker.link.schema;
 
 import io.moldau.broker.link.client.SourceConfig;
+import io.moldau.broker.link.common.Hash;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.source.SourceSchemaIds;
 import io.moldau.metadata.ClusterImage;

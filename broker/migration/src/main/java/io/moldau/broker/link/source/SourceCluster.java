@@ -138,9 +138,11 @@ public final class SourceCluster implements AutoCloseable {
         return denied;
     }
 
-    private static boolean allowsCopy(TopicDescription topic) {
+    /// Returns true also if the source has not listed the authorized operations.
+    public static boolean allowsCopy(TopicDescription topic) {
         var allowed = topic.authorizedOperations();
         return allowed == null
+                || allowed.isEmpty()
                 || allowed.containsAll(Set.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS));
     }
 

@@ -1,6 +1,7 @@
 package io.moldau.broker.link.source;
 
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.broker.link.client.MoldauRequests;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.metadata.FeatureLevel;
@@ -10,12 +11,8 @@ import io.moldau.proto.link.LinkResponse;
 import io.moldau.proto.link.SchemaIdsRequest;
 import io.moldau.proto.link.SchemaIdsResponse;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.message.EnvelopeRequestData;
-import org.apache.kafka.common.message.EnvelopeResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -79,26 +76,15 @@ public final class SourceSchemaIds {
     }
 
     private static int highestLevel(ClusterClient client) throws IOException {
-        var features = client.versionsOf(client.anyBroker()).supportedFeatures();
-        var levels = features.find(FeatureLevel.FEATURE_NAME);
-        return levels == null ? 0 : levels.maxVersion();
+        return MoldauRequests.highestLevel(client, client.anyBroker());
     }
 
     /// Returns null if the request is denied.
     private static @Nullable LinkResponse describe(
             ClusterClient client, DescribeRequest.Builder describe) throws IOException {
         var request = LinkRequest.newBuilder().setDescribe(describe).build();
-        var envelope =
-                (EnvelopeResponseData)
-                        client.sendUnadvertised(
-                                client.anyBroker(),
-                                new EnvelopeRequestData()
-                                        .setRequestData(ByteBuffer.wrap(request.toByteArray())));
-        if (envelope.errorCode() != Errors.NONE.code()) {
-            return null;
-        }
-        var response = LinkResponse.parseFrom(envelope.responseData());
-        if (!response.getError().isEmpty()) {
+        var response = MoldauRequests.send(client, client.anyBroker(), request);
+        if (response != null && !response.getError().isEmpty()) {
             throw new IOException(response.getError());
         }
         return response;

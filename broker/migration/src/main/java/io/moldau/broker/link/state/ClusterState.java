@@ -10,6 +10,7 @@ import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaKey;
 import io.moldau.metadata.UserImage;
 import io.moldau.metadata.codec.AccessCodec;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.CopiedState;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,8 +93,11 @@ record ClusterState(
     CopiedState.@Nullable Topic counterpartOf(String name, String topicId, String sourceTopicId) {
         var topic = topics.get(name);
         return topic != null
-                        && (topic.getTopicId().equals(sourceTopicId)
-                                || topic.getSourceTopicId().equals(topicId))
+                        && Pairs.areCounterparts(
+                                topicId,
+                                sourceTopicId,
+                                topic.getTopicId(),
+                                topic.getSourceTopicId())
                 ? topic
                 : null;
     }

@@ -3,13 +3,12 @@ package io.moldau.broker.link.state;
 import com.google.protobuf.ByteString;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.ReplicationDefaults;
+import io.moldau.broker.link.common.Hash;
 import io.moldau.broker.link.source.TopicConfigs;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.codec.AccessCodec;
 import io.moldau.proto.link.CopiedState;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -72,13 +71,7 @@ enum StatePart {
     }
 
     static ByteString digestOf(ByteString encoded) {
-        try {
-            var digest = MessageDigest.getInstance("SHA-256");
-            digest.update(encoded.asReadOnlyByteBuffer());
-            return ByteString.copyFrom(digest.digest());
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException(missing); // Every JDK has it.
-        }
+        return new Hash().add(encoded).toBytes();
     }
 
     private static void addTopics(ClusterImage image, CopiedState.Builder state) {

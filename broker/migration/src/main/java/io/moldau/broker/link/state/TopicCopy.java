@@ -4,26 +4,23 @@ import io.moldau.broker.config.TieredTopicRules;
 import io.moldau.broker.link.common.CopiedTopics;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.Parts;
 import io.moldau.broker.link.source.TopicConfigs;
-import io.moldau.metadata.MetadataCommand;
 import io.moldau.metadata.MetadataCommand.AlterConfigs;
 import io.moldau.metadata.MetadataCommand.ConfigChange;
 import io.moldau.metadata.TopicImage;
 import io.moldau.metadata.link.Links;
-import io.moldau.proto.link.AdoptTopics;
 import io.moldau.proto.link.CopiedState;
 import io.moldau.proto.link.Link;
+import io.moldau.proto.link.LinkedTopic;
 import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.StateRecord;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.NullMarked;
@@ -61,7 +58,7 @@ final class TopicCopy {
     /// the trash. One that the primary merely lacks fails and keeps its records.
     void removeDeleted() throws LinkException {
         var adopted = new TreeMap<String, String>();
-        var deletions = new ArrayList<MetadataCommand>();
+        var deletions = new ArrayList<LinkedTopic>();
         for (var copy : link.topics().stream().filter(Links::isCopy).toList()) {
             var sourceId = copy.getSourceTopicId();
             var original = primary.counterpartOf(copy.getName(), copy.getTopicId(), sourceId);
@@ -70,7 +67,7 @@ final class TopicCopy {
                     adopted.put(copy.getTopicId(), original.getTopicId());
                 }
             } else if (sourceId.isEmpty() || primary.deletedTopicIds().contains(sourceId)) {
-                deletions.add(topics.trash(copy));
+                deletions.add(copy);
             } else {
                 kept.add(copy.getName());
                 if (Links.isActive(copy)) {
@@ -80,15 +77,8 @@ final class TopicCopy {
                 }
             }
         }
-        for (var part : partsOf(adopted)) {
-            link.apply(
-                    current,
-                    PairChange.newBuilder()
-                            .setAdoptTopics(AdoptTopics.newBuilder().putAllSourceTopicIds(part)));
-        }
-        for (var deletion : deletions.stream().map(link::submit).toList()) {
-            LinkContext.await(deletion);
-        }
+        topics.adopt(current, adopted);
+        topics.trash(deletions);
     }
 
     /// @param hasAcls false if this cluster lacks ACLs of the primary, without which a new copy
@@ -108,7 +98,7 @@ final class TopicCopy {
                 skipped.put(original.getName(), String.valueOf(e.getMessage()));
             }
         }
-        for (var part : partsOf(marks)) {
+        for (var part : Parts.byCount(marks, TOPICS_PER_COMMAND)) {
             link.apply(
                     current,
                     PairChange.newBuilder()
@@ -175,12 +165,5 @@ final class TopicCopy {
         var changes = new ArrayList<ConfigChange>();
         overrides.forEach((name, value) -> changes.add(ConfigChange.set(name, value)));
         return new AlterConfigs(resource, changes, true);
-    }
-
-    private static <V> List<Map<String, V>> partsOf(Map<String, V> byTopicId) {
-        return byTopicId.keySet().stream()
-                .gather(Gatherers.windowFixed(TOPICS_PER_COMMAND))
-                .map(ids -> ids.stream().collect(Collectors.toMap(id -> id, byTopicId::get)))
-                .toList();
     }
 }

@@ -2,6 +2,7 @@ package io.moldau.broker.link.switchover;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.link.common.Parts;
 import io.moldau.broker.link.copy.SourceLogs;
 import io.moldau.broker.link.peer.PeerClient;
 import io.moldau.proto.link.CopyTransactionalIds;
@@ -13,6 +14,7 @@ import io.moldau.proto.link.PairChange;
 import io.moldau.proto.link.PeerRequest;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 
@@ -60,18 +62,15 @@ public record HandoverClient(LinkContext link, Link current, PeerClient primary)
 
     /// Replaces this cluster's transactional IDs with those of the frozen primary.
     public void copyTransactionalIds() throws LinkException {
-        var part = CopyTransactionalIds.newBuilder().setReplacesAll(true);
-        int bytes = 0;
-        for (var id : call(request().setReadTransactionalIds(STEP)).getTransactionalIdsList()) {
-            if (bytes >= COMMAND_BYTES_MAX) {
-                link.apply(current, PairChange.newBuilder().setCopyTransactionalIds(part));
-                part.clear();
-                bytes = 0;
-            }
-            part.addIds(id);
-            bytes += id.getSerializedSize();
+        var ids = call(request().setReadTransactionalIds(STEP)).getTransactionalIdsList();
+        var parts = Parts.bySize(ids, id -> id.getSerializedSize(), COMMAND_BYTES_MAX);
+        for (int i = 0; i < Math.max(1, parts.size()); i++) {
+            var command =
+                    CopyTransactionalIds.newBuilder()
+                            .setReplacesAll(i == 0)
+                            .addAllIds(parts.isEmpty() ? List.of() : parts.get(i));
+            link.apply(current, PairChange.newBuilder().setCopyTransactionalIds(command));
         }
-        link.apply(current, PairChange.newBuilder().setCopyTransactionalIds(part));
     }
 
     /// On return, this cluster is no longer the standby.

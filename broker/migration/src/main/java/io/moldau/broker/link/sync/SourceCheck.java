@@ -2,6 +2,7 @@ package io.moldau.broker.link.sync;
 
 import static io.moldau.broker.text.NameLists.summary;
 
+import io.moldau.broker.link.client.MoldauRequests;
 import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
@@ -19,7 +20,6 @@ import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -88,11 +88,8 @@ public final class SourceCheck {
 
     private static boolean canBePrimary(SourceConfig config) {
         try (var client = config.newClient()) {
-            var levels =
-                    client.versionsOf(client.anyBroker())
-                            .supportedFeatures()
-                            .find(FeatureLevel.FEATURE_NAME);
-            return levels != null && FeatureLevel.STANDBY_PAIRS.isIn(levels.maxVersion());
+            return FeatureLevel.STANDBY_PAIRS.isIn(
+                    MoldauRequests.highestLevel(client, client.anyBroker()));
         } catch (IOException _) {
             return false; // Only a hint depends on it.
         }
@@ -148,11 +145,7 @@ public final class SourceCheck {
             var config =
                     SourceCluster.attempt(configs.get(TopicConfigs.resourceOf(topic.name())))
                             .value();
-            var allowed = topic.authorizedOperations();
-            if (config == null
-                    || (allowed != null
-                            && !allowed.isEmpty()
-                            && !allowed.contains(AclOperation.READ))) {
+            if (config == null || !SourceCluster.allowsCopy(topic)) {
                 denied.add(topic.name());
             } else {
                 unsupported.addAll(

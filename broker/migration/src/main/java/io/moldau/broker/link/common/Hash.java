@@ -1,7 +1,8 @@
-package io.moldau.broker.link.schema;
+package io.moldau.broker.link.common;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -10,10 +11,10 @@ import org.jspecify.annotations.NullMarked;
 
 /// The SHA-256 hash of a sequence of values, which two clusters calculate alike.
 @NullMarked
-final class Hash {
+public final class Hash {
     private final MessageDigest digest;
 
-    Hash() {
+    public Hash() {
         try {
             digest = MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
@@ -21,25 +22,34 @@ final class Hash {
         }
     }
 
-    Hash add(long value) {
+    public Hash add(long value) {
         digest.update(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
         return this;
     }
 
-    Hash add(byte[] bytes) {
+    public Hash add(byte[] bytes) {
         add(bytes.length).digest.update(bytes);
         return this;
     }
 
-    Hash add(String text) {
+    public Hash add(ByteString bytes) {
+        add(bytes.size()).digest.update(bytes.asReadOnlyByteBuffer());
+        return this;
+    }
+
+    public Hash add(String text) {
         return add(text.getBytes(UTF_8));
     }
 
-    Hash add(UUID uuid) {
+    public Hash add(UUID uuid) {
         return add(uuid.getMostSignificantBits()).add(uuid.getLeastSignificantBits());
     }
 
-    long toLong() {
+    public long toLong() {
         return ByteBuffer.wrap(digest.digest()).getLong();
+    }
+
+    public ByteString toBytes() {
+        return ByteString.copyFrom(digest.digest());
     }
 }
