@@ -1,6 +1,7 @@
 package io.moldau.cli.link;
 
 import io.moldau.broker.link.report.LinkProgress;
+import io.moldau.broker.text.ShellWords;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.DurationConverter;
 import io.moldau.cli.common.ProgressLine;
@@ -62,7 +63,7 @@ final class FailbackCommand extends NamedLinkCommand {
                     "complete",
                     send(cluster, Action.DESCRIBE).getFailback(),
                     "This cluster is the standby and has caught up. To make it the primary, run: moldau link switchover %s -b %s"
-                            .formatted(name(), cluster.bootstrapServers()));
+                            .formatted(name(), ShellWords.quote(cluster.bootstrapServers())));
         }
     }
 
@@ -104,9 +105,11 @@ final class FailbackCommand extends NamedLinkCommand {
         var line = new ProgressLine(session());
         long healthyAtNanos = System.nanoTime();
         try {
-            for (var link = describe(cluster); !isComplete(link, epoch); link = describe(cluster)) {
-                var progress = cluster.progress(name());
-                boolean isCopying = Pairs.is(progress.link(), PairRole.STANDBY);
+            for (var progress = cluster.progress(name());
+                    !isComplete(progress.link(), epoch);
+                    progress = cluster.progress(name())) {
+                var link = progress.link();
+                boolean isCopying = Pairs.is(link, PairRole.STANDBY);
                 var problem =
                         isCopying
                                 ? progress.problems().stream().findFirst().orElse("")

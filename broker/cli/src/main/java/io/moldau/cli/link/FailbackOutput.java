@@ -2,6 +2,7 @@ package io.moldau.cli.link;
 
 import static io.moldau.cli.text.Words.count;
 
+import io.moldau.broker.text.ShellWords;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.text.Table;
 import io.moldau.env.UnitFormat;
@@ -97,7 +98,9 @@ record FailbackOutput(Failback failback, String address) {
     private List<String> exports() {
         return plan().getPartitionsList().stream()
                 .filter(each -> isSaved() && each.getRecords() > 0)
-                .map(each -> "moldau strays export %s -b %s".formatted(each.getTopic(), address))
+                .map(each ->
+                        "moldau strays export %s -b %s"
+                                .formatted(each.getTopic(), ShellWords.quote(address)))
                 .distinct()
                 .toList();
     }

@@ -4,6 +4,7 @@ import static io.moldau.cli.text.Words.count;
 
 import io.moldau.broker.link.report.CopyDefects;
 import io.moldau.broker.text.NameLists;
+import io.moldau.broker.text.ShellWords;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
@@ -43,7 +44,7 @@ final class PairPromotion {
     private final List<String> kept = new ArrayList<>();
 
     private PairPromotion(LinkResponse described, String address) {
-        this.address = address;
+        this.address = ShellWords.quote(address);
         link = described.getLinks(0);
         topics = described.getTopicsList();
         for (var topic : topics) {
@@ -128,7 +129,7 @@ final class PairPromotion {
 
     private String nextCommand() {
         return "moldau link failback %s -b %s"
-                .formatted(link.getName(), link.getSettings().getBootstrapServers());
+                .formatted(link.getName(), ShellWords.quote(link.getSettings().getBootstrapServers()));
     }
 
     private List<String> notices() {

@@ -4,6 +4,7 @@ import io.moldau.broker.link.client.SourceConfig;
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.peer.PeerClient;
+import io.moldau.broker.text.ShellWords;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Failback;
 import io.moldau.proto.link.FailbackRequest;
@@ -60,7 +61,8 @@ public record FailbackOperations(LinkContext link, LogProbes probes) {
         if (Pairs.is(current, PairRole.PRIMARY) || Pairs.is(current, PairRole.PROMOTING)) {
             throw new LinkException(
                     "This cluster is the primary, so it needs no failback. If the other cluster is fenced, run the command with -b %s."
-                            .formatted(current.getSettings().getBootstrapServers()));
+                            .formatted(
+                                    ShellWords.quote(current.getSettings().getBootstrapServers())));
         }
         return current;
     }
