@@ -91,7 +91,7 @@ class WholeTransactionsIT {
         standbyNode.start();
         var output = standby.run("link promote dr --force");
 
-        assertThat(output).contains("Set aside", "has not responded");
+        assertThat(output).contains("Saved ", "has not responded");
         for (var id : committed.keySet()) {
             long count = standby.committed(id, "left");
             assertThat(count).as(id).isGreaterThanOrEqualTo(atCut.get(id));
@@ -151,7 +151,7 @@ class WholeTransactionsIT {
 
         primaryNode.kill();
         stopClients();
-        assertThat(standby.run("link promote dr --force")).contains("Set aside");
+        assertThat(standby.run("link promote dr --force")).contains("Saved ");
         startStreams(standby);
 
         int input = standby.read("in").size();

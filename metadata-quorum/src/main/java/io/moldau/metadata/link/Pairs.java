@@ -57,7 +57,7 @@ public final class Pairs {
 
     /// Returns true if `peer` is a later state than the one that `pair` knows. Messages can
     /// overtake each other, but a cluster passes through the roles of an epoch in one order.
-    public static boolean isNews(Pair pair, PairState peer) {
+    public static boolean isNewerThanKnown(Pair pair, PairState peer) {
         var known = pair.getPeer();
         return !pair.hasPeer()
                 || peer.getEpoch() > known.getEpoch()

@@ -38,7 +38,7 @@ final class PairPromotion {
     private final Link link;
     private final String address;
     private final List<LinkedTopic> topics;
-    private final List<Row> setAside = new ArrayList<>();
+    private final List<Row> saved = new ArrayList<>();
 
     /// The partitions that may have parts of transactions.
     private final List<String> kept = new ArrayList<>();
@@ -51,7 +51,7 @@ final class PairPromotion {
             new TreeMap<>(topic.getPartitionPromotionsMap())
                     .forEach((partition, result) -> {
                         if (result.getTruncated()) {
-                            setAside.add(new Row(topic.getName(), partition, result));
+                            saved.add(new Row(topic.getName(), partition, result));
                         } else if (Cuts.needsRewind(result)) {
                             kept.add(topic.getName() + "-" + partition);
                         }
@@ -124,12 +124,13 @@ final class PairPromotion {
     }
 
     private long savedRecords() {
-        return setAside.stream().mapToLong(row -> row.result().getSavedRecords()).sum();
+        return saved.stream().mapToLong(row -> row.result().getSavedRecords()).sum();
     }
 
     private String nextCommand() {
         return "moldau link failback %s -b %s"
-                .formatted(link.getName(), ShellWords.quote(link.getSettings().getBootstrapServers()));
+                .formatted(
+                        link.getName(), ShellWords.quote(link.getSettings().getBootstrapServers()));
     }
 
     private List<String> notices() {
@@ -178,13 +179,13 @@ final class PairPromotion {
                     "A transaction may be committed in only some partitions, because compaction or uploads prevented the truncation of %s."
                             .formatted(NameLists.summary(kept)));
         }
-        if (!setAside.isEmpty()) {
+        if (!saved.isEmpty()) {
             notices.add(
-                    "Set aside %s that followed it in %s. Print them with: moldau strays export %s -b %s"
+                    "Saved %s that followed it in %s. Print them with: moldau strays export %s -b %s"
                             .formatted(
                                     count(savedRecords(), "record"),
-                                    count(setAside.size(), "partition"),
-                                    setAside.getFirst().topic(),
+                                    count(saved.size(), "partition"),
+                                    saved.getFirst().topic(),
                                     address));
             notices.add(
                     "Restart the consumers that were reading these partitions here: new records take the same offsets.");
@@ -213,9 +214,9 @@ final class PairPromotion {
 
     void print(CliSession session) {
         var out = session.out();
-        if (!setAside.isEmpty()) {
-            var table = new Table("TOPIC", "PARTITION", "SET ASIDE FROM", "RECORDS");
-            for (var row : setAside.stream().limit(ROWS_MAX).toList()) {
+        if (!saved.isEmpty()) {
+            var table = new Table("TOPIC", "PARTITION", "SAVED FROM", "RECORDS");
+            for (var row : saved.stream().limit(ROWS_MAX).toList()) {
                 table.row(
                         row.topic(),
                         row.partition(),
@@ -223,8 +224,8 @@ final class PairPromotion {
                         row.result().getSavedRecords());
             }
             out.print(table.asText(session::bold));
-            if (setAside.size() > ROWS_MAX) {
-                out.println("--format json lists all %s partitions.".formatted(setAside.size()));
+            if (saved.size() > ROWS_MAX) {
+                out.println("--format json lists all %s partitions.".formatted(saved.size()));
             }
             out.println("");
         }
@@ -249,7 +250,7 @@ final class PairPromotion {
         }
         object.put("uncopiedOffsets", link.getPromotion().getUncopiedOffsets());
         object.put("peerFenced", isPeerFenced());
-        object.put("setAside", setAside.stream().map(PairPromotion::toJson).toList());
+        object.put("saved", saved.stream().map(PairPromotion::toJson).toList());
         if (needsFailback()) {
             object.put("nextCommand", nextCommand());
         }

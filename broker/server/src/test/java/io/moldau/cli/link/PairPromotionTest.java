@@ -94,7 +94,7 @@ class PairPromotionTest {
         assertThat(output)
                 .contains(
                         "This cluster is now the primary",
-                        "Set aside 1 record",
+                        "Saved 1 record",
                         "The former primary has stopped its writes",
                         "moldau link failback dr -b " + primary.address());
         assertThat(standby.run("link promote dr --force")).isEqualTo(output);

@@ -73,7 +73,7 @@ record PairDecisions(Link link, PairChange change, ClusterImage image) {
         if (!peer.getPairId().equals(own().getPairId())) {
             return invalid(image, "The other cluster belongs to another pair.");
         }
-        if (!Pairs.isNews(link.getPair(), peer)) {
+        if (!Pairs.isNewerThanKnown(link.getPair(), peer)) {
             return done(image);
         }
         var informed = link.toBuilder();

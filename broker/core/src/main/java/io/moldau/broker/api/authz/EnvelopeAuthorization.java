@@ -88,7 +88,7 @@ final class EnvelopeAuthorization {
             return false;
         }
         var claimed = request.getPeer().getState();
-        return Pairs.isNews(link.getPair(), claimed)
+        return Pairs.isNewerThanKnown(link.getPair(), claimed)
                 || Pairs.isFencedBy(link.getPair().getOwn(), claimed);
     }
 

@@ -130,7 +130,7 @@ public record LinkContext(
     /// Stores what the other cluster of the pair has said of itself, which may change the role.
     public void observe(PairState peer) throws LinkException {
         var current = requireLink();
-        if (Pairs.isNews(current.getPair(), peer)) {
+        if (Pairs.isNewerThanKnown(current.getPair(), peer)) {
             apply(current, PairChange.newBuilder().setObserve(peer));
         }
     }

@@ -40,7 +40,7 @@ public final class CutCopier {
 
     /// After this time without a cut, the reason is reported. A snapshot is then replaced unless
     /// its records are being copied, because the primary may have deleted them.
-    private static final long PATIENCE_MS = 10_000;
+    private static final long CUT_OVERDUE_MS = 10_000;
 
     private static final int PARTITIONS_PER_CHANGE = 1_000;
 
@@ -76,7 +76,7 @@ public final class CutCopier {
         var previous = latest;
         return previous != null
                 && requestsBefore(previous) < current.getCutRequests()
-                && link.nowMs() - completeAtMs < PATIENCE_MS;
+                && link.nowMs() - completeAtMs < CUT_OVERDUE_MS;
     }
 
     private long requestsBefore(Snapshot snapshot) {
@@ -109,11 +109,11 @@ public final class CutCopier {
         var reported = link.requireLink().getCutProblem();
         if (waitingFor.isEmpty()) {
             completeAtMs = nowMs;
-        } else if (nowMs - completeAtMs < PATIENCE_MS || nowMs - nextReportMs < 0) {
+        } else if (nowMs - completeAtMs < CUT_OVERDUE_MS || nowMs - nextReportMs < 0) {
             return;
         }
         if (!waitingFor.equals(reported)) {
-            nextReportMs = nowMs + PATIENCE_MS;
+            nextReportMs = nowMs + CUT_OVERDUE_MS;
             link.apply(LinkChange.newBuilder().setCutProblem(waitingFor));
         }
     }
@@ -177,7 +177,9 @@ public final class CutCopier {
         nextReadMs =
                 readAtMs
                         + Math.clamp(
-                                PAUSE_FACTOR * (readAtMs - startMs), INTERVAL_MS_MIN, PATIENCE_MS);
+                                PAUSE_FACTOR * (readAtMs - startMs),
+                                INTERVAL_MS_MIN,
+                                CUT_OVERDUE_MS);
     }
 
     private String advance(SourceCluster source) throws LinkException {
@@ -196,7 +198,7 @@ public final class CutCopier {
         var missing = new MissingRecords(next.snapshot(), link.image());
         var waitingFor = missing.describe();
         if (!waitingFor.isEmpty()) {
-            pending = missing.isCopying() || link.nowMs() - readAtMs < PATIENCE_MS ? next : null;
+            pending = missing.isCopying() || link.nowMs() - readAtMs < CUT_OVERDUE_MS ? next : null;
             return waitingFor;
         }
         pending = null;

@@ -28,7 +28,7 @@ public final class PromotionRun {
     private static final long PEER_WAIT_MS = 2_000;
 
     /// After this time, a partition that is not done is a problem, or is left as it is.
-    private static final long PATIENCE_MS = 10_000;
+    private static final long PARTITION_OVERDUE_MS = 10_000;
 
     private final LinkContext link;
     private final long startMs;
@@ -76,7 +76,7 @@ public final class PromotionRun {
                 targets.put(name, targetOf(plan));
             }
         }
-        boolean isLate = link.nowMs() - startMs >= PATIENCE_MS;
+        boolean isLate = link.nowMs() - startMs >= PARTITION_OVERDUE_MS;
         var report = LinkReport.newBuilder();
         if (current.getPromotion().getKeepsRecords()) {
             // A leader that returns later aborts the open transactions by itself.
@@ -90,7 +90,7 @@ public final class PromotionRun {
                                     .formatted(summary(offline)));
         } else if (!rewinds.isDone()) {
             var names = rewinds.pending().stream().map(Object::toString).sorted().toList();
-            report.setWaitingFor("the records after the cut to be set aside in " + summary(names));
+            report.setWaitingFor("the records after the cut to be saved in " + summary(names));
             rewinds.problems().stream().findFirst().ifPresent(report::setProblem);
         } else if (!unfinished.isEmpty()) {
             awaitLeaders(report, unfinished);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class AccessCopy {
     private final LinkContext link;
-    private final PeerState primary;
+    private final ReceivedState primary;
     private final ClusterImage image;
     private final LinkLogin login;
     private final boolean losesPermission;
@@ -36,7 +36,7 @@ final class AccessCopy {
     /// Why the ACLs are not all copied.
     final Set<String> aclProblems = new TreeSet<>();
 
-    AccessCopy(LinkContext link, PeerState primary) {
+    AccessCopy(LinkContext link, ReceivedState primary) {
         this.link = link;
         this.primary = primary;
         this.image = link.image();

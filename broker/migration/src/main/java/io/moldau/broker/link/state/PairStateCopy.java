@@ -108,7 +108,7 @@ public final class PairStateCopy {
         }
     }
 
-    private List<Object> inputsOf(PeerState primary) {
+    private List<Object> inputsOf(ReceivedState primary) {
         var parts = link.image().parts();
         return List.of(
                 primary.state(),
@@ -125,7 +125,7 @@ public final class PairStateCopy {
         return IntStream.range(0, first.size()).allMatch(i -> first.get(i) == second.get(i));
     }
 
-    private Result copy(PeerState primary, TopicCopy topicCopy) throws LinkException {
+    private Result copy(ReceivedState primary, TopicCopy topicCopy) throws LinkException {
         var access = new AccessCopy(link, primary);
         topicCopy.removeDeleted();
         boolean hasAcls = access.run();

@@ -34,11 +34,11 @@ public final class StateComparison {
 
     private final LinkContext link;
     private final ClusterState here;
-    private final PeerState peer;
+    private final ReceivedState peer;
     private final ClusterState there;
     private final Comparison.Builder report;
 
-    private StateComparison(LinkContext link, PeerState peer, Comparison.Builder report)
+    private StateComparison(LinkContext link, ReceivedState peer, Comparison.Builder report)
             throws LinkException {
         this.link = link;
         this.here = ClusterState.of(link);

@@ -33,22 +33,23 @@ final class StateReader {
         this.link = link;
     }
 
-    PeerState read(PeerClient peer) throws LinkException {
+    ReceivedState read(PeerClient peer) throws LinkException {
         return read(peer, ReadStateRequest.newBuilder());
     }
 
     /// Like [#read(PeerClient)], for a standby that will copy the state.
-    PeerState readToCopy(PeerClient peer, Link current) throws LinkException {
+    ReceivedState readToCopy(PeerClient peer, Link current) throws LinkException {
         return read(
                 peer, ReadStateRequest.newBuilder().setSerial(Pairs.serialOf(current.getPair())));
     }
 
-    private PeerState read(PeerClient peer, ReadStateRequest.Builder request) throws LinkException {
+    private ReceivedState read(PeerClient peer, ReadStateRequest.Builder request)
+            throws LinkException {
         var known = state == null ? ownParts(peer) : parts;
         request.addAllKnownDigests(known.keySet());
         try {
             var response = call(peer, request.setWithKeys(true));
-            return new PeerState(
+            return new ReceivedState(
                     decode(response, known),
                     response.getKeysProblem(),
                     response.getSerial(),
@@ -61,7 +62,7 @@ final class StateReader {
         // A revoked ACL must still arrive.
         var response = call(peer, request.setWithKeys(false));
         var decoded = decode(response, known);
-        return new PeerState(
+        return new ReceivedState(
                 decoded,
                 decoded.users().isEmpty() ? "" : NO_PERMISSION,
                 response.getSerial(),

@@ -66,7 +66,7 @@ class AccessCopyTest {
         var copy =
                 new AccessCopy(
                         standby.controller(),
-                        new PeerState(state, response.getKeysProblem(), 0, login));
+                        new ReceivedState(state, response.getKeysProblem(), 0, login));
         copy.run();
         return copy;
     }

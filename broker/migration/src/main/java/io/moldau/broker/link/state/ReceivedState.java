@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /// @param keysProblem why the users have no keys; empty if they do
 /// @param serial see `StateSerial` in `state_copy.proto`
 @NullMarked
-record PeerState(ClusterState state, String keysProblem, long serial, PeerLogin login) {
+record ReceivedState(ClusterState state, String keysProblem, long serial, PeerLogin login) {
     boolean hasKeys() {
         return keysProblem.isEmpty();
     }
