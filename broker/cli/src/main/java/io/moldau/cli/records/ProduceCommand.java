@@ -199,13 +199,16 @@ public final class ProduceCommand extends MoldauCommand {
                             commonHeaders,
                             this::printNotice);
             client.checkConnection(properties);
+            // While the producer is created. The probe's connection also shows the role.
+            CompletableFuture<?> probed =
+                    encoders.value().dependsOnTopic()
+                            ? probe.start()
+                            : CompletableFuture.completedFuture(null);
             pairRefusal =
-                    CompletableFuture.supplyAsync(
-                            client::pairRefusal,
+                    probed.handleAsync(
+                            (_, _) ->
+                                    probe.acceptsWrites() ? Optional.empty() : client.pairRefusal(),
                             task -> Thread.ofPlatform().daemon().name("role-probe").start(task));
-            if (encoders.value().dependsOnTopic()) {
-                var _ = probe.start(); // While the producer is created.
-            }
             // Other lines are sent as they are read, also from a redirected file.
             source =
                     isImport()

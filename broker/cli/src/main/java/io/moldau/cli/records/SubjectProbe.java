@@ -6,6 +6,7 @@ import io.moldau.broker.admin.json.JsonReader;
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.route.ApiRoutes;
+import io.moldau.broker.client.StandbyAccess;
 import io.moldau.broker.records.registry.CachingRegistryClient;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
 import io.moldau.broker.records.value.CodecException;
@@ -48,6 +49,7 @@ final class SubjectProbe {
 
     private @Nullable CompletableFuture<Optional<TopicSubjects>> refresh;
     private long requestedNanos;
+    private volatile boolean acceptsWrites;
 
     SubjectProbe(
             ClientOptions client,
@@ -73,6 +75,12 @@ final class SubjectProbe {
         return CompletableFuture.supplyAsync(
                 this::request,
                 task -> Thread.ofPlatform().daemon().name("subject-probe").start(task));
+    }
+
+    /// Returns true if a broker has responded, and has not said that it is a pair's standby. Any
+    /// thread may call this.
+    boolean acceptsWrites() {
+        return acceptsWrites;
     }
 
     /// Returns empty if only the registry can tell.
@@ -131,6 +139,8 @@ final class SubjectProbe {
     private Optional<TopicSubjects> request() {
         try (var envelopes = new EnvelopeClient(properties)) {
             var broker = envelopes.cluster().anyBroker();
+            acceptsWrites =
+                    StandbyAccess.refusalIn(envelopes.cluster().versionsOf(broker)).isEmpty();
             if (!envelopes.isMoldau(broker)) {
                 return Optional.of(NONE);
             }
