@@ -1,9 +1,8 @@
 package io.moldau.cli.admin;
 
-import static io.moldau.cli.text.Words.shellQuote;
-
 import io.moldau.broker.acl.AuthorizationRequest;
 import io.moldau.broker.acl.AuthorizationResult;
+import io.moldau.broker.text.ShellWords;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -59,7 +58,7 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
             case AuthorizationResult.Denied(var acl) ->
                     "moldau acls remove --principal %s --operation %s %s%s%s"
                             .formatted(
-                                    shellQuote(acl.entry().principal()),
+                                    ShellWords.quote(acl.entry().principal()),
                                     AclOptions.displayName(acl.entry().operation()),
                                     option(acl.pattern().resourceType(), acl.pattern().name()),
                                     acl.pattern().patternType() == PatternType.PREFIXED
@@ -67,13 +66,13 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
                                             : "",
                                     acl.entry().host().equals("*")
                                             ? ""
-                                            : " --host " + shellQuote(acl.entry().host()));
+                                            : " --host " + ShellWords.quote(acl.entry().host()));
             case AuthorizationResult.NoAcls _, AuthorizationResult.NoMatchingAllow _ ->
                     result.isAllowed()
                             ? ""
                             : "moldau acls allow --principal %s --operation %s %s"
                                     .formatted(
-                                            shellQuote(request.principal()),
+                                            ShellWords.quote(request.principal()),
                                             AclOptions.displayName(request.operation()),
                                             option(
                                                     request.resource().type(),
@@ -89,6 +88,6 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
     private static String option(ResourceType type, String name) {
         return type == ResourceType.CLUSTER
                 ? "--cluster"
-                : "%s %s".formatted(AclOptions.option(type), shellQuote(name));
+                : "%s %s".formatted(AclOptions.option(type), ShellWords.quote(name));
     }
 }

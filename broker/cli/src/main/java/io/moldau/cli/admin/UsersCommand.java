@@ -1,13 +1,13 @@
 package io.moldau.cli.admin;
 
 import io.moldau.broker.acl.NameSpelling;
+import io.moldau.broker.text.ShellWords;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.PasswordSource;
 import io.moldau.cli.text.Table;
-import io.moldau.cli.text.Words;
 import io.moldau.metadata.SaltedCredential;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,7 +116,7 @@ public final class UsersCommand extends CommandGroup {
             if (!mechanisms(name, admin).isEmpty()) {
                 throw CliException.failure(
                         "User %s already exists; change the password with: moldau users password %s"
-                                .formatted(name, Words.shellQuote(name)));
+                                .formatted(name, ShellWords.quote(name)));
             }
 
             upsertCredentials(name, password.read(name), ALL_MECHANISMS, admin);

@@ -1,6 +1,6 @@
 package io.moldau.cli.compat;
 
-import io.moldau.cli.text.Words;
+import io.moldau.broker.text.ShellWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +66,6 @@ public final class LegacyFlags {
     }
 
     private static String commandLine(List<String> args) {
-        return "moldau " + String.join(" ", args.stream().map(Words::shellQuote).toList());
+        return "moldau " + String.join(" ", args.stream().map(ShellWords::quote).toList());
     }
 }
