@@ -109,7 +109,8 @@ final class ClusterMetricsScraper implements AutoCloseable {
         return describedCounts;
     }
 
-    /// Returns the previous list while a read is slow, as it is when a node does not respond.
+    /// Returns the previous list while a read is slow, as it is when a node does not respond, and
+    /// says so.
     private ProblemReader.Result awaitProblems() throws InterruptedException {
         if (problemRead == null) {
             problemRead = threads.submit(problemReader::read);
@@ -122,8 +123,11 @@ final class ClusterMetricsScraper implements AutoCloseable {
         } catch (TimeoutException _) {
             if (problems == null) {
                 problems = unknown("a node did not respond in time.");
+                return problems;
             }
-            return problems;
+            return new ProblemReader.Result(
+                    problems.problems(),
+                    "The list of problems is not current: a node is slow to respond.");
         } catch (ExecutionException failure) {
             var reason = CliErrors.toCliException(failure).getMessage();
             problems =

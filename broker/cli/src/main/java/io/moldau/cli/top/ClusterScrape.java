@@ -24,6 +24,11 @@ public record ClusterScrape(
         return nodes.stream().map(NodeScrape::metrics).filter(metrics -> metrics != null).toList();
     }
 
+    /// Whether a node that may lead partitions has no metrics, so that a sum may lack a part.
+    boolean lacksALiveNode() {
+        return nodes.stream().anyMatch(node -> node.alive() && node.metrics() == null);
+    }
+
     Optional<ScrapedMetrics> metricsOf(int nodeId) {
         return nodes.stream()
                 .filter(node -> node.id() == nodeId)

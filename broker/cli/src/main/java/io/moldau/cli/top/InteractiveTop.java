@@ -20,7 +20,7 @@ final class InteractiveTop {
 
     private record KeysPressed(List<KeyPress> keys) implements Event {}
 
-    private record SnapshotUpdated(TopSnapshot snapshot) implements Event {}
+    private record SnapshotUpdated(TopSnapshot snapshot, long nextScrapeAtMs) implements Event {}
 
     private record ScrapeFailed(String reason) implements Event {}
 
@@ -32,6 +32,10 @@ final class InteractiveTop {
     private final ClusterMetricsScraper scraper;
     private final long pauseMs;
     private TopSnapshot snapshot;
+
+    /// On the wall clock, which also advances while the machine is suspended.
+    private long nextScrapeAtMs;
+
     private TopView view = TopView.OVERVIEW;
     private TerminalSize size;
 
@@ -43,6 +47,7 @@ final class InteractiveTop {
         this.scraper = scraper;
         this.pauseMs = pauseMs;
         this.snapshot = first;
+        this.nextScrapeAtMs = System.currentTimeMillis() + pauseMs;
         this.size = terminal.size();
     }
 
@@ -57,6 +62,7 @@ final class InteractiveTop {
         try {
             boolean running = true;
             while (running) {
+                snapshot = snapshot.staleIfOverdue(System.currentTimeMillis() - nextScrapeAtMs);
                 terminal.show(TopScreen.lines(snapshot, view, size));
                 var event = events.poll(REDRAW_INTERVAL_MS, TimeUnit.MILLISECONDS);
                 running = event == null || handle(event);
@@ -72,7 +78,10 @@ final class InteractiveTop {
     /// @return false if the user quit
     private boolean handle(Event event) {
         switch (event) {
-            case SnapshotUpdated updated -> snapshot = updated.snapshot();
+            case SnapshotUpdated updated -> {
+                snapshot = updated.snapshot();
+                nextScrapeAtMs = updated.nextScrapeAtMs();
+            }
             case ScrapeFailed failed -> snapshot = snapshot.stale(failed.reason());
             case ScraperDied died -> throw new IllegalStateException(died.cause());
             case KeysPressed pressed -> {
@@ -105,7 +114,7 @@ final class InteractiveTop {
                 TimeUnit.MILLISECONDS.sleep(delayMs);
                 var next = scraper.scrape();
                 delayMs = Math.max(pauseMs, BACKOFF_FACTOR * scraper.slowestMs());
-                events.add(new SnapshotUpdated(TopSnapshot.between(last, next)));
+                events.add(new SnapshotUpdated(TopSnapshot.between(last, next), System.currentTimeMillis() + delayMs));
                 last = next;
             } catch (InterruptedException interrupted) {
                 return;

@@ -37,13 +37,16 @@ final class TopGroupTable {
         names.addAll(members.keySet());
         var groups =
                 names.stream().map(name -> new Group(name, byGroup.getOrDefault(name, List.of())));
+        // The node that is missing may lead any of a group's partitions, or coordinate it.
+        boolean isPartial = scrape.lacksALiveNode();
+        Double absentMembers = isPartial ? null : 0.0;
         return new TopTable.Builder<Group>()
                 .column("group", "GROUP", TEXT, Group::name)
-                .tenths("recordsPerSecond", "READS", PER_SECOND, Group::perSecond)
-                .integer("lag", "LAG", COUNT, Group::records)
+                .tenths("recordsPerSecond", "READS", PER_SECOND, g -> isPartial ? null : g.perSecond())
+                .integer("lag", "LAG", COUNT, g -> isPartial ? null : g.records())
                 .sortsByDefault()
-                .tenths("lagSeconds", "OLDEST", SECONDS, Group::seconds)
-                .integer("members", "MEMBERS", COUNT, g -> members.getOrDefault(g.name(), 0.0))
+                .tenths("lagSeconds", "OLDEST", SECONDS, g -> isPartial ? null : g.seconds())
+                .integer("members", "MEMBERS", COUNT, g -> members.getOrDefault(g.name(), absentMembers))
                 .build("Groups", groups.toList());
     }
 

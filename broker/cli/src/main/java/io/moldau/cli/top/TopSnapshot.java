@@ -12,7 +12,11 @@ import java.util.stream.Stream;
 
 /// The tables and problems that are derived from two consecutive scrapes.
 public final class TopSnapshot {
+    /// The data is stale once the next scrape is this late.
+    private static final long OVERDUE_MS = 4_000;
+
     private final ScrapeRates rates;
+    private final boolean isStale;
     private final List<String> problems;
     private final Map<TopSection, TopTable> tables = new EnumMap<>(TopSection.class);
     private final List<TopPartition> partitions;
@@ -20,12 +24,16 @@ public final class TopSnapshot {
 
     private TopSnapshot(ScrapeRates rates, String staleReason) {
         this.rates = rates;
+        isStale = !staleReason.isEmpty();
         partitions = TopPartition.all(rates);
         lags = TopPartitionLag.all(rates);
         problems =
                 staleReason.isEmpty()
                         ? messagesOf(rates.later())
-                        : List.of("The data is stale: " + staleReason);
+                        : Stream.concat(
+                                        Stream.of("The data is stale: " + staleReason),
+                                        messagesOf(rates.later()).stream())
+                                .toList();
         tables.put(TopSection.NODES, TopNodeTable.of(rates));
         tables.put(TopSection.REQUESTS, TopRequestTable.of(rates));
         tables.put(TopSection.TOPICS, TopTopicTable.of(rates, partitions));
@@ -41,6 +49,14 @@ public final class TopSnapshot {
     /// Returns the same data, marked as stale because the latest scrape failed.
     public TopSnapshot stale(String reason) {
         return new TopSnapshot(rates, reason);
+    }
+
+    /// Returns this snapshot, or marks it as stale if its successor is overdue, as it is while a
+    /// scrape hangs and after the process or the machine was suspended.
+    ///
+    /// @param lateMs the time since the next scrape should have begun
+    TopSnapshot staleIfOverdue(long lateMs) {
+        return isStale || lateMs <= OVERDUE_MS ? this : stale("the refresh is overdue.");
     }
 
     LocalTime time() {

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Builds the table of topics.
 final class TopTopicTable {
@@ -30,16 +32,25 @@ final class TopTopicTable {
                         partitions.stream().collect(Collectors.groupingBy(TopPartition::topic)));
         led.forEach((topic, withLeader) -> counts.putIfAbsent(topic, (double) withLeader.size()));
         counts.keySet().forEach(topic -> led.putIfAbsent(topic, List.of()));
+        boolean lacksANode = rates.later().lacksALiveNode();
+        Predicate<String> isPartial =
+                topic -> lacksANode && led.get(topic).size() < counts.get(topic);
         return new TopTable.Builder<String>()
                 .column("topic", "TOPIC", TEXT, topic -> topic)
-                .tenths("recordsPerSecond", "RECORDS", PER_SECOND, records)
-                .integer("receivedBytesPerSecond", "IN", BYTES_PER_SECOND, bytesIn)
+                .tenths("recordsPerSecond", "RECORDS", PER_SECOND, unless(isPartial, records))
+                .integer("receivedBytesPerSecond", "IN", BYTES_PER_SECOND, unless(isPartial, bytesIn))
                 .sortsByDefault()
-                .integer("sentBytesPerSecond", "OUT", BYTES_PER_SECOND, bytesOut)
-                .integer("sizeBytes", "SIZE", BYTES, topic -> sizeBytes(led.get(topic)))
+                .integer("sentBytesPerSecond", "OUT", BYTES_PER_SECOND, unless(isPartial, bytesOut))
+                .integer("sizeBytes", "SIZE", BYTES, unless(isPartial, topic -> sizeBytes(led.get(topic))))
                 .integer("partitions", "PARTITIONS", COUNT, counts::get)
-                .column("outOfSync", "OUT OF SYNC", COUNT, topic -> outOfSync(led.get(topic)))
+                .column("outOfSync", "OUT OF SYNC", COUNT, unless(isPartial, topic -> outOfSync(led.get(topic))))
                 .build("Topics", new TreeSet<>(counts.keySet()));
+    }
+
+    /// A sum that lacks some partitions is unknown.
+    private static <T> Function<String, @Nullable T> unless(
+            Predicate<String> isPartial, Function<String, T> sum) {
+        return topic -> isPartial.test(topic) ? null : sum.apply(topic);
     }
 
     private static Map<String, Double> byTopic(Map<Map<String, String>, Double> rows) {

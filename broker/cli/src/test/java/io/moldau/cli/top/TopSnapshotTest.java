@@ -28,6 +28,33 @@ class TopSnapshotTest {
     }
 
     @Test
+    void aSumThatLacksANodeIsUnknown() {
+        var snapshot =
+                new ScrapeFixture()
+                        .node(1, BYTES.formatted(1000) + "\n" + COMMITTED.formatted(100))
+                        .unreachableNode(2, "No metrics.")
+                        .snapshot();
+
+        assertThat(row(snapshot, TopSection.TOPICS, "orders"))
+                .containsEntry("receivedBytesPerSecond", null)
+                .containsEntry("sizeBytes", null)
+                .containsEntry("partitions", 3L);
+        assertThat(row(snapshot, TopSection.GROUPS, "billing"))
+                .containsEntry("lag", null)
+                .containsEntry("members", null);
+    }
+
+    @Test
+    void dataWhoseRefreshIsOverdueIsNotFreeOfProblems() {
+        var snapshot = new ScrapeFixture().node(1, BYTES.formatted(1000)).snapshot();
+
+        assertThat(TopScreen.text(snapshot.staleIfOverdue(4_000))).contains("No problems detected.");
+        assertThat(TopScreen.text(snapshot.staleIfOverdue(4_001)))
+                .contains("! The data is stale: the refresh is overdue.")
+                .doesNotContain("No problems detected.");
+    }
+
+    @Test
     void handlesACounterResetAfterARestart() {
         var snapshot =
                 new ScrapeFixture()

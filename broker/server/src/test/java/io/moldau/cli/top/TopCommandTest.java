@@ -18,9 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
+import org.apache.kafka.clients.admin.DescribeMetadataQuorumResult;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsResult;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
@@ -128,6 +131,26 @@ class TopCommandTest {
         }
     }
 
+    @Test
+    void saysThatTheProblemsAreOldWhileTheirReadHangs() throws Exception {
+        try (var node = TestNodes.monitored(directory)) {
+            var command = new Scraping();
+            new CommandLine(command)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .parseArgs("-b", node.bootstrap());
+
+            try (var admin = new FailingAdmin(node.bootstrap());
+                    var scraper = command.scraper(admin)) {
+                var first = scraper.scrape();
+                admin.hangsOnTheQuorum = true;
+
+                assertThat(TopScreen.text(TopSnapshot.between(first, scraper.scrape())))
+                        .contains("The list of problems is not current")
+                        .doesNotContain("No problems detected.");
+            }
+        }
+    }
+
     /// Creates a scraper as `top` does.
     private static final class Scraping extends DiagnosticsCommand {
         ClusterMetricsScraper scraper(Admin admin) {
@@ -141,6 +164,7 @@ class TopCommandTest {
 
     private static final class FailingAdmin extends ForwardingAdmin {
         volatile boolean failsDescriptions;
+        volatile boolean hangsOnTheQuorum;
 
         FailingAdmin(String address) {
             super(Map.of("bootstrap.servers", address));
@@ -152,6 +176,16 @@ class TopCommandTest {
             return super.describeTopics(
                     failsDescriptions ? TopicCollection.ofTopicNames(List.of("missing")) : topics,
                     options);
+        }
+
+        /// Hangs until the scraper is closed.
+        @Override
+        public DescribeMetadataQuorumResult describeMetadataQuorum(
+                DescribeMetadataQuorumOptions options) {
+            while (hangsOnTheQuorum && !Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+            return super.describeMetadataQuorum(options);
         }
 
         @Override
