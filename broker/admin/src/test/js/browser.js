@@ -79,6 +79,20 @@ export async function open(fragment) {
 }
 
 /**
+ * Sends a request with the page's session but past the page, as a script would, and returns the JSON response.
+ * @param {string} method
+ * @param {string} path relative to `/api/v1/`
+ * @param {object} [data]
+ */
+export async function api(method, path, data) {
+  const { csrfToken } = await (await page.request.get(`${origin}/api/v1/session`)).json();
+  const headers = { "X-Moldau-Token": csrfToken };
+  const response = await page.request.fetch(`${origin}/api/v1/${path}`, { method, headers, data });
+  assert.ok(response.ok(), await response.text());
+  return response.json();
+}
+
+/**
  * @param {string} user
  * @param {string} password
  */

@@ -10,7 +10,10 @@ import io.moldau.cli.Main;
 import io.moldau.cli.common.AlterConfigOps;
 import io.moldau.cli.common.CliSession;
 import io.moldau.testing.TestClients;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -350,6 +353,19 @@ final class ConsoleWorkload implements AutoCloseable {
     private Map<String, Object> settings(String user, Map<String, Object> more) {
         var all = new HashMap<>(more);
         all.put("bootstrap.servers", bootstrap);
+        all.putAll(login(user));
+        return all;
+    }
+
+    /// Writes the admin's credentials as a file for `--command-config`.
+    static Path writeAdminSettings(Path directory) throws IOException {
+        return Files.write(
+                directory.resolve("admin.properties"),
+                login("admin").entrySet().stream().map(Object::toString).toList());
+    }
+
+    private static Map<String, String> login(String user) {
+        var all = new HashMap<String, String>();
         all.put("security.protocol", "SASL_PLAINTEXT");
         all.put("sasl.mechanism", "PLAIN");
         all.put(

@@ -114,7 +114,10 @@ final class InteractiveTop {
                 TimeUnit.MILLISECONDS.sleep(delayMs);
                 var next = scraper.scrape();
                 delayMs = Math.max(pauseMs, BACKOFF_FACTOR * scraper.slowestMs());
-                events.add(new SnapshotUpdated(TopSnapshot.between(last, next), System.currentTimeMillis() + delayMs));
+                events.add(
+                        new SnapshotUpdated(
+                                TopSnapshot.between(last, next),
+                                System.currentTimeMillis() + delayMs));
                 last = next;
             } catch (InterruptedException interrupted) {
                 return;

@@ -42,11 +42,19 @@ final class TopGroupTable {
         Double absentMembers = isPartial ? null : 0.0;
         return new TopTable.Builder<Group>()
                 .column("group", "GROUP", TEXT, Group::name)
-                .tenths("recordsPerSecond", "READS", PER_SECOND, g -> isPartial ? null : g.perSecond())
+                .tenths(
+                        "recordsPerSecond",
+                        "READS",
+                        PER_SECOND,
+                        g -> isPartial ? null : g.perSecond())
                 .integer("lag", "LAG", COUNT, g -> isPartial ? null : g.records())
                 .sortsByDefault()
                 .tenths("lagSeconds", "OLDEST", SECONDS, g -> isPartial ? null : g.seconds())
-                .integer("members", "MEMBERS", COUNT, g -> members.getOrDefault(g.name(), absentMembers))
+                .integer(
+                        "members",
+                        "MEMBERS",
+                        COUNT,
+                        g -> members.getOrDefault(g.name(), absentMembers))
                 .build("Groups", groups.toList());
     }
 

@@ -38,12 +38,24 @@ final class TopTopicTable {
         return new TopTable.Builder<String>()
                 .column("topic", "TOPIC", TEXT, topic -> topic)
                 .tenths("recordsPerSecond", "RECORDS", PER_SECOND, unless(isPartial, records))
-                .integer("receivedBytesPerSecond", "IN", BYTES_PER_SECOND, unless(isPartial, bytesIn))
+                .integer(
+                        "receivedBytesPerSecond",
+                        "IN",
+                        BYTES_PER_SECOND,
+                        unless(isPartial, bytesIn))
                 .sortsByDefault()
                 .integer("sentBytesPerSecond", "OUT", BYTES_PER_SECOND, unless(isPartial, bytesOut))
-                .integer("sizeBytes", "SIZE", BYTES, unless(isPartial, topic -> sizeBytes(led.get(topic))))
+                .integer(
+                        "sizeBytes",
+                        "SIZE",
+                        BYTES,
+                        unless(isPartial, topic -> sizeBytes(led.get(topic))))
                 .integer("partitions", "PARTITIONS", COUNT, counts::get)
-                .column("outOfSync", "OUT OF SYNC", COUNT, unless(isPartial, topic -> outOfSync(led.get(topic))))
+                .column(
+                        "outOfSync",
+                        "OUT OF SYNC",
+                        COUNT,
+                        unless(isPartial, topic -> outOfSync(led.get(topic))))
                 .build("Topics", new TreeSet<>(counts.keySet()));
     }
 

@@ -48,7 +48,8 @@ class TopSnapshotTest {
     void dataWhoseRefreshIsOverdueIsNotFreeOfProblems() {
         var snapshot = new ScrapeFixture().node(1, BYTES.formatted(1000)).snapshot();
 
-        assertThat(TopScreen.text(snapshot.staleIfOverdue(4_000))).contains("No problems detected.");
+        assertThat(TopScreen.text(snapshot.staleIfOverdue(4_000)))
+                .contains("No problems detected.");
         assertThat(TopScreen.text(snapshot.staleIfOverdue(4_001)))
                 .contains("! The data is stale: the refresh is overdue.")
                 .doesNotContain("No problems detected.");
