@@ -140,6 +140,7 @@ step("a node that is cut off from the quorum says so on every screen", async () 
   await follow("Overview");
   await page.locator(".node-state").getByText("No response").first().waitFor();
   await isStale("no contact with the metadata quorum");
+  await page.locator(".stat", { hasText: "Controller" }).getByText("None").waitFor();
   await inspect("cut-off");
   console.log("resume 2 3");
   await isHealthy();
@@ -170,12 +171,11 @@ step("after a restart, the user logs in again and submits the dialog that was op
 step("a change that finds its session ended waits for the user", async () => {
   await press("Add partitions");
   await dialog.locator("code").waitFor();
-  await page.route(
-    (url) => url.pathname.endsWith("/shipments/partitions") && url.search === "",
-    (route) => api("DELETE", "session").then(() => route.continue()),
-    { times: 1 },
-  );
-  await press("Add", dialog);
+  await setHidden(true); // No refresh notices the end first.
+  await api("DELETE", "session");
+  await dialog.locator("form").evaluate((/** @type {HTMLFormElement} */ form) => form.requestSubmit());
+  await loginOverlay.waitFor();
+  await setHidden(false);
   await logIn("admin", PASSWORD);
   await loginOverlay.waitFor({ state: "detached" });
   await shows("nothing was changed");

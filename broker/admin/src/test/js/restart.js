@@ -27,7 +27,7 @@ step("a node that is down is not called healthy, and the page recovers", async (
   await staleNotice.waitFor({ state: "detached" });
 });
 
-step("a change with the token from before the restart is made once", async () => {
+step("a change from the page that was opened before the restart is sent once", async () => {
   /** @type {number[]} */
   const statuses = [];
   page.on("response", (response) => response.request().method() === "POST" && statuses.push(response.status()));
@@ -35,7 +35,7 @@ step("a change with the token from before the restart is made once", async () =>
   await press("Produce");
   await fill({ Value: "after the restart" });
   await submit("Produce", "moldau produce orders");
-  assert.deepEqual(statuses, [403, 200]);
+  assert.deepEqual(statuses, [200]);
   assert.equal(await recordCount(), 1);
 });
 
@@ -79,6 +79,8 @@ step("a dialog is not submitted to another cluster at the same address", async (
   await page.route(/api\/v1\/(?!session|topics$)/, (route) => route.abort());
   console.log("kill 1");
   await page.waitForFunction(() => document.querySelector(".stale-notice"));
+  await press("Create", dialog);
+  await shows("Nothing was changed.");
   console.log("replace the cluster");
   const topics = `${setting("CONSOLE_URL")}/api/v1/topics`;
   const isEmpty = async () => (await (await fetch(topics)).json()).total === 0;

@@ -19,7 +19,6 @@ import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.admin.route.Download;
 import io.moldau.env.Clock;
 import io.moldau.env.HostPort;
-import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.NodeImage;
 import io.moldau.metadata.PartitionImage;
 import io.moldau.quorum.QuorumStatus;
@@ -77,7 +76,7 @@ record ClusterResource(
         return new Overview(
                 image.clusterId(),
                 call.cluster().localNodeId(),
-                image.controllerId() == ClusterImage.NO_CONTROLLER ? null : image.controllerId(),
+                ProblemFinder.hasController(image, quorum.get()) ? image.controllerId() : null,
                 image.featureLevel(),
                 clock.wallMs(),
                 userTopics.size(),

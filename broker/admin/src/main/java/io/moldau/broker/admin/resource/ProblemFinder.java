@@ -57,14 +57,18 @@ public final class ProblemFinder {
         checkPartitions(image, problems);
         checkReplicas(image, problems);
         TieringResource.findProblems(image, nodes, problems);
-        // Without a majority, the metadata still names the last controller.
-        if (quorum.leaderId() < 0 || image.controllerId() == ClusterImage.NO_CONTROLLER) {
+        if (!hasController(image, quorum)) {
             problems.addNoController();
         }
         problems.checkGroups(groups);
         features.forEach(feature -> feature.check(call, problems));
         return problems.build(
                 all -> call.describable(ResourceType.TOPIC, all, TopicPartition::topic));
+    }
+
+    /// Without a majority, the metadata still names the last controller.
+    static boolean hasController(ClusterImage image, QuorumStatus quorum) {
+        return quorum.leaderId() >= 0 && image.controllerId() != ClusterImage.NO_CONTROLLER;
     }
 
     private static void checkNodes(

@@ -8,6 +8,10 @@ const OUTCOME_UNKNOWN = "The change may or may not have been made. Check that be
 
 /** Longer than the time within which a node responds to a change. */
 const CHANGE_TIMEOUT_MS = 40_000;
+const SESSION_TIMEOUT_MS = 10_000;
+
+/** The status of a change that was not sent, because the request before it has failed. */
+const NOT_SENT = 424;
 
 /** A response whose status is not 200, or status 0 if there was no response. */
 export class ApiError extends Error {
@@ -82,7 +86,7 @@ function setSession(next) {
 
 /** Asks the node for the session and its token. Concurrent callers share one request. */
 export function loadSession() {
-  sessionRequest ??= call("GET /session", {}, AbortSignal.timeout(CHANGE_TIMEOUT_MS))
+  sessionRequest ??= call("GET /session", {}, AbortSignal.timeout(SESSION_TIMEOUT_MS))
     .then(setSession)
     .finally(() => {
       sessionRequest = null;
@@ -139,22 +143,42 @@ export async function call(route, request, signal = null) {
   if (route.startsWith("GET ")) {
     return (await read(route, request, signal)).data;
   }
+  await requireSession();
   const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
   const signals = [AbortSignal.timeout(CHANGE_TIMEOUT_MS), ...(signal ? [signal] : [])];
   try {
-    return await jsonOf(await send(route, request, AbortSignal.any(signals), id));
+    return await jsonOf(await sendOnce(route, request, AbortSignal.any(signals), id));
   } catch (thrown) {
-    const { status, message, code } = toApiError(thrown);
-    if (code === "AUTHENTICATION_REQUIRED") {
-      throw new ApiError(status, "Your session had ended, so nothing was changed. Submit the change again.", code);
-    }
-    if (code === "REPEATED_REQUEST") {
-      throw new ApiError(0, message, code);
-    }
-    // An error without a code is not the API's, but a proxy's or the HTTP server's.
-    const isUnknown = status === 0 || code === "REQUEST_TIMED_OUT" || (status >= 500 && code === "");
-    throw isUnknown ? new ApiError(status, `${message} ${OUTCOME_UNKNOWN}`, code) : thrown;
+    throw withOutcome(toApiError(thrown));
   }
+}
+
+/** Precedes each change, so that it has the token of a node that has restarted, and never needs to be sent again. */
+async function requireSession() {
+  await loadSession().catch((thrown) => {
+    throw new ApiError(NOT_SENT, `${toApiError(thrown).message} Nothing was changed.`);
+  });
+  if (session?.principal === null) {
+    throw new ApiError(401, "Your session had ended, so nothing was changed. Submit the change again.");
+  }
+}
+
+/**
+ * Says so if a change that has failed may still have been made.
+ * @param {ApiError} error
+ */
+function withOutcome(error) {
+  const { status, message, code } = error;
+  if (code === "REPEATED_REQUEST") {
+    return new ApiError(0, message, code);
+  }
+  // The session was valid a moment ago. This may be the response to a copy that the browser has sent by itself.
+  if (code === "TOKEN_REQUIRED" || code === "AUTHENTICATION_REQUIRED") {
+    return new ApiError(0, `The session ended while the change was sent. ${OUTCOME_UNKNOWN}`, code);
+  }
+  // An error without a code is not the API's, but a proxy's or the HTTP server's.
+  const isUnknown = status === 0 || code === "REQUEST_TIMED_OUT" || (status >= 500 && code === "");
+  return isUnknown ? new ApiError(status, `${message} ${OUTCOME_UNKNOWN}`, code) : error;
 }
 
 /**
@@ -171,23 +195,21 @@ export async function read(route, request, signal) {
 }
 
 /**
- * Sends a request, and returns the response if it is successful. A node has new tokens after each start. It checks
- * the token before anything else, so only that rejection proves that a change can be sent again.
+ * Sends a request that changes nothing, and returns the response if it is successful.
  * @template {Route} R
  * @param {R} route
  * @param {Api.Routes[R]["request"]} request
  * @param {AbortSignal | null} signal
- * @param {string | null} id lets the node reject a change that the browser or a proxy has sent again by itself
  */
-export async function send(route, request, signal, id = null) {
+export async function send(route, request, signal) {
   try {
-    return await sendOnce(route, request, signal, id);
+    return await sendOnce(route, request, signal, null);
   } catch (thrown) {
     if (toApiError(thrown).code !== "TOKEN_REQUIRED") {
       throw thrown;
     }
     await loadSession();
-    return sendOnce(route, request, signal, id);
+    return sendOnce(route, request, signal, null);
   }
 }
 
@@ -195,7 +217,7 @@ export async function send(route, request, signal, id = null) {
  * @param {Route} route
  * @param {object} request
  * @param {AbortSignal | null} signal
- * @param {string | null} id
+ * @param {string | null} id lets the node reject a change that the browser or a proxy has sent again by itself
  */
 async function sendOnce(route, request, signal, id) {
   const { method, url, body } = encode(route, request);
