@@ -5,8 +5,12 @@ import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
+import io.moldau.broker.admin.model.PositionModel.GroupPositions;
+import io.moldau.broker.admin.model.PositionModel.PositionsRequest;
+import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.text.ControlCharacters;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
@@ -28,10 +32,11 @@ import picocli.CommandLine.Parameters;
         name = "explain",
         description = {
             "Explain why a group lags, with its lag over time and the member of each partition.",
+            "Where it is stuck, shows the record, whether it decodes, and the command that skips it.",
             "Then lists its rebalances: which members joined or left and why, how long"
                     + " consumption paused, which partitions moved, and which setting to change.",
             "For a share group, also shows the record and the member that hold each partition back.",
-            "The cluster keeps the last 100 rebalances. The JSON output has the lag only with --lag."
+            "The cluster keeps the last 100 rebalances. The JSON output has the lag only with --lag, and the records only with --records."
         })
 final class ExplainGroupCommand extends DiagnosticsCommand {
     private static final DateTimeFormatter TIME_FORMAT =
@@ -55,6 +60,24 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
     @Option(names = "--lag", description = "print only the lag and its causes")
     private boolean onlyLag;
 
+    @Option(names = "--records", description = "print only the records at which the group is stuck")
+    private boolean onlyRecords;
+
+    @Option(
+            names = {"-t", "--topic"},
+            paramLabel = "TOPIC:P",
+            description = "like --records, for this partition, whatever the group's progress")
+    private String topic;
+
+    @Option(
+            names = "--value-format",
+            paramLabel = "FORMAT",
+            description = "the format that the values must have, as in consume (default: the topic's)")
+    private DataFormat valueFormat;
+
+    @Option(names = "--key-format", paramLabel = "FORMAT", description = "the same for keys")
+    private DataFormat keyFormat;
+
     /// What the group assigns to its members.
     private String movedUnit = "partition";
 
@@ -63,16 +86,24 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         if (onlyLag && follow) {
             throw CliException.usage("--follow prints only rebalances; use it without --lag.");
         }
+        boolean printsRecords = onlyRecords || topic != null;
+        if (printsRecords && (onlyLag || follow)) {
+            throw CliException.usage("Use --records and --topic without --lag and --follow.");
+        }
         var node = coordinator(admin);
+        if (printsRecords) {
+            printRecords(admin);
+            return;
+        }
         if (onlyLag) {
-            printLag(diagnostics(admin).lag(group));
+            printLag(admin, diagnostics(admin).lag(group));
             return;
         }
         String verdict = null;
         if (!follow && !asJson()) {
             try {
                 var lag = diagnostics(admin).lag(group);
-                printLag(lag);
+                printLag(admin, lag);
                 verdict = lag.findings().getFirst().title();
             } catch (CliException unavailable) {
                 printNotice("moldau: The lag is not explained. " + unavailable.getMessage());
@@ -100,7 +131,32 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         }
     }
 
-    private void printLag(LagExplanation lag) {
+    private GroupPositions positions(Admin admin) throws Exception {
+        var selected = topic == null ? null : OffsetLookups.selectOnePartition(admin, topic);
+        return diagnostics(admin)
+                .positions(
+                        new PositionsRequest(
+                                group,
+                                selected == null ? null : selected.topic(),
+                                selected == null ? null : selected.partition(),
+                                keyFormat,
+                                valueFormat));
+    }
+
+    private void printRecords(Admin admin) throws Exception {
+        var found = positions(admin);
+        if (asJson()) {
+            session().out().println(JsonWriter.write(JsonType.of(GroupPositions.class), found));
+        } else if (found.positions().isEmpty()) {
+            printStatus(
+                    "No record was found at which group %s is stuck; --topic TOPIC:P shows its next one."
+                            .formatted(group));
+        } else {
+            new PositionReport(session()).print(found);
+        }
+    }
+
+    private void printLag(Admin admin, LagExplanation lag) throws Exception {
         lag.unavailableNodes()
                 .forEach(each ->
                         printNotice(
@@ -109,7 +165,16 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
         if (asJson()) {
             session().out().println(JsonWriter.write(JsonType.of(LagExplanation.class), lag));
         } else {
-            new LagReport(lag).print(session());
+            var report = new LagReport(lag);
+            report.printFindings(session());
+            if (lag.partitions().stream().anyMatch(each -> each.cause() != null)) {
+                try {
+                    new PositionReport(session()).print(positions(admin));
+                } catch (CliException unavailable) {
+                    printNotice("moldau: The records are not shown. " + unavailable.getMessage());
+                }
+            }
+            report.printFigures(session());
         }
     }
 

@@ -3,6 +3,7 @@ package io.moldau.cli.admin;
 import static io.moldau.cli.common.OffsetLookups.BY_NAME;
 
 import io.moldau.broker.admin.model.GroupModel.OffsetChange;
+import io.moldau.broker.admin.model.LagModel.PartitionLag;
 import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.broker.admin.operation.ResetPlan;
 import io.moldau.cli.common.AdminCommand;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Parameters;
             GroupHistoryCommand.class,
             GroupTopologyCommand.class,
             GroupsCommand.ResetOffsets.class,
+            SkipRecordsCommand.class,
             RedriveCommand.class,
             GroupsCommand.DeleteGroups.class
         })
@@ -190,8 +192,15 @@ public final class GroupsCommand extends CommandGroup {
                             printNotice(
                                     "moldau: The age of the oldest unread record of group %s is unknown for some partitions. %s"
                                             .formatted(group.groupId(), reason)));
+            var uncommitted =
+                    committed.keySet().containsAll(partitions)
+                            ? Map.<TopicPartition, PartitionLag>of()
+                            : LagReport.find(diagnostics(admin), group.groupId())
+                                    .map(LagReport::uncommitted)
+                                    .orElse(Map.of());
             for (var partition : partitions) {
                 var offset = committed.get(partition);
+                var measured = offset == null ? uncommitted.get(partition) : null;
                 var end = ends.get(partition);
                 var owner = owners.get(partition);
 
@@ -200,11 +209,13 @@ public final class GroupsCommand extends CommandGroup {
                         partition.partition(),
                         offset == null ? null : offset.offset(),
                         end,
-                        lags.records(partition),
+                        measured == null ? lags.records(partition) : measured.lagRecords(),
                         owner == null ? null : owner.consumerId(),
                         owner == null ? null : owner.host(),
                         owner == null ? null : owner.clientId(),
-                        lags.seconds(partition));
+                        measured == null || measured.lagSeconds() == null
+                                ? lags.seconds(partition)
+                                : (Long) measured.lagSeconds().longValue());
             }
             return table;
         }
@@ -249,7 +260,8 @@ public final class GroupsCommand extends CommandGroup {
             if (!group.members().isEmpty()
                     && offsets.asObjects().stream()
                             .anyMatch(row -> !Objects.equals(row.get("lag"), 0L))) {
-                LagReport.printProblem(diagnostics(admin), group.groupId(), session());
+                LagReport.find(diagnostics(admin), group.groupId())
+                        .ifPresent(report -> report.printProblem(session()));
             }
             expiry.ifPresent(notice -> session().out().println(notice.message()));
             print(offsets, "Group %s has committed no offsets.".formatted(group.groupId()));

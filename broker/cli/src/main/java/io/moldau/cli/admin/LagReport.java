@@ -1,7 +1,6 @@
 package io.moldau.cli.admin;
 
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
-import io.moldau.broker.admin.model.LagModel.LagFinding;
 import io.moldau.broker.admin.model.LagModel.LagSample;
 import io.moldau.broker.admin.model.LagModel.PartitionLag;
 import io.moldau.broker.text.ControlCharacters;
@@ -16,8 +15,12 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,25 +30,38 @@ record LagReport(LagExplanation lag) {
     private static final int PARTITIONS_SHOWN = 20;
     private static final int SAMPLES_SHOWN = 10;
 
-    /// Prints the first problem, if the admin API reports one.
-    static void printProblem(Diagnostics diagnostics, String group, CliSession session)
-            throws Exception {
-        LagFinding verdict;
+    /// Returns empty if the cluster has no admin API for this user, as when it runs Kafka.
+    static Optional<LagReport> find(Diagnostics diagnostics, String group) throws Exception {
         try {
-            verdict = diagnostics.lag(group).findings().getFirst();
+            return Optional.of(new LagReport(diagnostics.lag(group)));
         } catch (CliException | ExecutionException _) {
-            return; // The cluster may run Kafka or an earlier version.
+            return Optional.empty();
         }
+    }
+
+    /// Returns the assigned partitions without an offset, whose lag only their leaders know.
+    Map<TopicPartition, PartitionLag> uncommitted() {
+        return lag.partitions().stream()
+                .filter(each -> each.offset() == null)
+                .collect(
+                        Collectors.toMap(
+                                each -> new TopicPartition(each.topic(), each.partition()),
+                                each -> each));
+    }
+
+    /// Prints the first problem, if there is one.
+    void printProblem(CliSession session) {
+        var verdict = lag.findings().getFirst();
         if (verdict.problem()) {
             session.out()
                     .println(
                             session.red(verdict.title() + ".")
                                     + " Run 'moldau groups explain %s'."
-                                            .formatted(SuggestedCommands.operand(group, "GROUP")));
+                                            .formatted(SuggestedCommands.operand(lag.group(), "GROUP")));
         }
     }
 
-    void print(CliSession session) {
+    void printFindings(CliSession session) {
         var out = session.out();
         for (var finding : lag.findings()) {
             out.println(
@@ -57,6 +73,10 @@ record LagReport(LagExplanation lag) {
             }
             out.println();
         }
+    }
+
+    void printFigures(CliSession session) {
+        var out = session.out();
         var samples = selectSamples();
         if (samples.size() > 1) {
             out.println(session.bold("Offset lag over time"));

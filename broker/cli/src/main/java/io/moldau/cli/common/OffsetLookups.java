@@ -5,6 +5,7 @@ import io.moldau.broker.admin.operation.ResetPlan;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -59,6 +60,18 @@ public final class OffsetLookups {
             }
         }
         return selected;
+    }
+
+    /// Returns the partition `TOPIC:P`, or the only one of `TOPIC`.
+    public static TopicPartition selectOnePartition(Admin admin, String selection)
+            throws Exception {
+        var selected = selectExistingPartitions(admin, List.of(selection));
+        if (selected.size() != 1) {
+            throw CliException.usage(
+                    "Select one partition, such as --topic %s:0."
+                            .formatted(selected.iterator().next().topic()));
+        }
+        return selected.iterator().next();
     }
 
     private static int parsePartition(String number) {

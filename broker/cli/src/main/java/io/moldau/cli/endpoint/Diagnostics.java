@@ -18,6 +18,8 @@ import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
+import io.moldau.broker.admin.model.PositionModel.GroupPositions;
+import io.moldau.broker.admin.model.PositionModel.PositionsRequest;
 import io.moldau.broker.admin.model.SettingsModel.BrokerSettingsPreviewRequest;
 import io.moldau.broker.admin.model.SettingsModel.SettingsPreview;
 import io.moldau.broker.admin.model.SettingsModel.TopicSettingsPreviewRequest;
@@ -132,6 +134,10 @@ public final class Diagnostics {
 
     public LagExplanation lag(String group) throws Exception {
         return orFail(() -> api.call(ApiRoutes.LAG_EXPLANATION, new GroupRequest(group)));
+    }
+
+    public GroupPositions positions(PositionsRequest request) throws Exception {
+        return orFail(() -> api.call(ApiRoutes.POSITIONS, request));
     }
 
     /// Returns the `progress` of the groups that have one, or nothing if the API is unavailable.

@@ -66,6 +66,15 @@ public final class ConsumeCommand extends MoldauCommand {
     private String startPosition;
 
     @Option(
+            names = "--until",
+            paramLabel = "WHERE",
+            description = {
+                "exit before this offset, or before each partition's first record at or after @TIME.",
+                "Waits for a future time, unless --exit is set"
+            })
+    private String endPosition;
+
+    @Option(
             names = {"-c", "--count"},
             paramLabel = "N",
             description = "exit after N records")
@@ -123,8 +132,13 @@ public final class ConsumeCommand extends MoldauCommand {
     private SearchScope searchScope;
 
     @Option(
+            names = "--undecodable",
+            description = "only records whose key or value does not decode, with the reason")
+    private boolean onlyUndecodable;
+
+    @Option(
             names = "--skip-unmatched",
-            description = "let a group's offsets pass the records that --filter or --search omits")
+            description = "let a group's offsets pass the records that --filter, --search or --undecodable omits")
     private boolean skipsUnmatched;
 
     @Option(
@@ -151,13 +165,13 @@ public final class ConsumeCommand extends MoldauCommand {
                             .formatted(outputFormat.name().toLowerCase(Locale.ROOT)));
         }
         if (shareGroup != null
-                && (group != null || startPosition != null || !onlyPartitions.isEmpty())) {
+                && (group != null || startPosition != null || endPosition != null || !onlyPartitions.isEmpty())) {
             throw CliException.usage(
-                    "--share cannot be combined with --group, --offset or --partition.");
+                    "--share cannot be combined with --group, --offset, --until or --partition.");
         }
-        if (shareGroup != null && (filter != null || search != null)) {
+        if (shareGroup != null && omitsRecords()) {
             throw CliException.usage(
-                    "--share cannot be combined with --filter or --search: the group would lose the other records.");
+                    "--share cannot be combined with --filter, --search or --undecodable: the group would lose the other records.");
         }
         var text = RecordFormat.parse(format == null ? "%s\\n" : format);
         var selector = selector();
@@ -184,9 +198,13 @@ public final class ConsumeCommand extends MoldauCommand {
         }
     }
 
+    private boolean omitsRecords() {
+        return filter != null || search != null || onlyUndecodable;
+    }
+
     private RecordSelector selector() {
         try {
-            return new RecordSelector(search, searchScope, filter, Instant.now());
+            return new RecordSelector(search, searchScope, filter, onlyUndecodable, Instant.now());
         } catch (CodecException invalid) {
             throw CliException.usage(invalid.getMessage());
         }
@@ -196,6 +214,7 @@ public final class ConsumeCommand extends MoldauCommand {
         var target =
                 OffsetArguments.parse(
                         startPosition == null ? "beginning" : startPosition, this::printNotice);
+        var end = ReadEnd.parse(endPosition, exitAtEnd, target, this::printNotice);
         var defaults = new HashMap<String, Object>();
         defaults.put("auto.offset.reset", "earliest");
         defaults.put("allow.auto.create.topics", "false");
@@ -210,9 +229,9 @@ public final class ConsumeCommand extends MoldauCommand {
                         || (properties.containsKey("group.id")
                                 && startPosition == null
                                 && !"false".equals(properties.get("enable.auto.commit")));
-        if (commits && (filter != null || search != null) && !skipsUnmatched) {
+        if (commits && omitsRecords() && !skipsUnmatched) {
             throw CliException.usage(
-                    "With --filter or --search, group %s would lose the records that do not match. Read without the group, or add --skip-unmatched to commit their offsets too."
+                    "With --filter, --search or --undecodable, group %s would lose the records that do not match. Read without the group, or add --skip-unmatched to commit their offsets too."
                             .formatted(properties.get("group.id")));
         }
         if (commits) {
@@ -232,10 +251,10 @@ public final class ConsumeCommand extends MoldauCommand {
                 shutdown.reportRepeats(session().err(), progress::uncommittedRecords);
             }
             try {
-                consume(consumer, target, printer, out, progress);
+                consume(consumer, target, end, printer, out, progress);
             } catch (WakeupException _) {
                 // A signal ends the command normally.
-                if (exitAtEnd) {
+                if (end != null) {
                     printNotice(
                             "moldau: Stopped before the end, after %s records."
                                     .formatted(printer.printed()));
@@ -254,6 +273,7 @@ public final class ConsumeCommand extends MoldauCommand {
     private void consume(
             KafkaConsumer<byte[], byte[]> consumer,
             OffsetTarget target,
+            @Nullable ReadEnd end,
             RecordPrinter printer,
             RecordOutput out,
             @Nullable PrintedOffsetTracker progress)
@@ -264,7 +284,7 @@ public final class ConsumeCommand extends MoldauCommand {
                         topics.stream()
                                 .flatMap(topic -> partitions(consumer, topic).stream())
                                 .toList(),
-                        exitAtEnd,
+                        end,
                         new LeaderNotices(session(), LeaderNotices.OTHERS_ARE_READ));
         if (group == null) {
             partitions.assign(target);
@@ -293,7 +313,7 @@ public final class ConsumeCommand extends MoldauCommand {
                 }
             }
             out.flush();
-            if (exitAtEnd && showsProgress) {
+            if (partitions.hasEnds() && showsProgress) {
                 progressLine.show(
                         "%s records written, %s offsets left"
                                 .formatted(printer.printed(), partitions.remainingOffsets()));

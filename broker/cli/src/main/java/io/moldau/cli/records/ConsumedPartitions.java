@@ -18,7 +18,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// The partitions of `moldau consume`: where each one starts and, with `--exit`, where it ends.
+/// The partitions of `moldau consume`: where each one starts and, with a [ReadEnd], where it ends.
 ///
 /// A partition without a leader does not hold up the others. Without `--exit`, it is read once it
 /// has a leader. With `--exit`, it is skipped and the command fails at the end.
@@ -36,8 +36,14 @@ final class ConsumedPartitions {
     /// Those that have had no leader since the start.
     private final Set<TopicPartition> waiting = new HashSet<>();
 
-    /// Null without `--exit`.
-    private final @Nullable Map<TopicPartition, Long> ends;
+    /// Null if the read has no end.
+    private final @Nullable ReadEnd end;
+
+    /// Null without an end, and while it is in the future.
+    private @Nullable Map<TopicPartition, Long> ends;
+
+    /// The partitions that have reached an end in the future, by a producer's clock.
+    private final Map<TopicPartition, Long> earlyEnds = new HashMap<>();
 
     /// Null if a group assigns the partitions.
     private @Nullable OffsetTarget target;
@@ -45,7 +51,7 @@ final class ConsumedPartitions {
     ConsumedPartitions(
             Consumer<?, ?> consumer,
             List<PartitionInfo> partitions,
-            boolean exitAtEnd,
+            @Nullable ReadEnd end,
             LeaderNotices notices) {
         this.consumer = consumer;
         all =
@@ -54,7 +60,18 @@ final class ConsumedPartitions {
                         .toList();
         waiting.addAll(notices.check(partitions).partitions());
         this.notices = notices;
-        ends = exitAtEnd ? findEnds() : null;
+        this.end = end;
+        resolveEnds();
+    }
+
+    private void resolveEnds() {
+        if (ends == null && end != null && end.isDue()) {
+            ends = end.resolve(consumer, findEnds());
+        }
+    }
+
+    boolean hasEnds() {
+        return ends != null;
     }
 
     private Map<TopicPartition, Long> findEnds() {
@@ -122,10 +139,22 @@ final class ConsumedPartitions {
         }
     }
 
-    /// With `--exit`, records that were appended after the command started are not printed.
+    /// Stops fetching a partition at its end, after which it may have any number of records.
     boolean isBeforeEnd(ConsumerRecord<?, ?> record) {
-        return ends == null
-                || record.offset() < endOf(new TopicPartition(record.topic(), record.partition()));
+        if (end == null) {
+            return true;
+        }
+        var partition = new TopicPartition(record.topic(), record.partition());
+        if (ends == null && end.isReachedAt(record.timestamp())) {
+            earlyEnds.putIfAbsent(partition, record.offset());
+        }
+        long endOffset =
+                ends == null ? earlyEnds.getOrDefault(partition, Long.MAX_VALUE) : endOf(partition);
+        if (record.offset() < endOffset) {
+            return true;
+        }
+        consumer.pause(List.of(partition));
+        return false;
     }
 
     /// With `--exit`, these are not read.
@@ -137,7 +166,7 @@ final class ConsumedPartitions {
         return ends.getOrDefault(partition, 0L);
     }
 
-    /// Requires `--exit`.
+    /// Requires [#hasEnds].
     long remainingOffsets() {
         return started(consumer.assignment()).stream()
                 .mapToLong(
@@ -146,6 +175,7 @@ final class ConsumedPartitions {
     }
 
     boolean reachedEnd() {
+        resolveEnds();
         // A group has not assigned any partitions at first.
         return ends != null
                 && (waiting.containsAll(all)

@@ -3,6 +3,7 @@ package io.moldau.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.moldau.broker.records.codec.CodecOptions;
+import io.moldau.broker.records.codec.Decodability;
 import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.Decoder;
 import io.moldau.broker.records.codec.RecordView;
@@ -190,6 +191,13 @@ final class RecordPrinter {
             return false;
         }
         var decoded = decode(view);
+        if (selector.selectsOnlyUndecodable()) {
+            // The user has asked for these records, so their bytes are printed, without a failure.
+            decoded.values().removeIf(Decoded.Failed.class::isInstance);
+            if (format != Format.JSON && view.check() instanceof Decodability.Fails(var reason)) {
+                notice(reason.getMessage());
+            }
+        }
         var cause = failureOf(decoded.values());
         if (cause != null) {
             // JSON and CSV have the bytes of such a record.

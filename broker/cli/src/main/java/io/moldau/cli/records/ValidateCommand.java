@@ -104,7 +104,7 @@ public final class ValidateCommand extends FormattedCommand {
                     new ConsumedPartitions(
                             consumer,
                             consumer.partitionsFor(topic),
-                            true,
+                            ReadEnd.CURRENT,
                             new LeaderNotices(session(), LeaderNotices.OTHERS_ARE_READ));
             partitions.assign(OffsetArguments.parse(start, this::printNotice));
             // After the end offsets, so that it has the schemas of all records before them.

@@ -107,6 +107,9 @@ public interface ClientConnection {
     /// Records that the response to a Fetch has records.
     default void onRecordsFetched() {}
 
+    /// Records that a ListOffsets request has asked for the earliest offset of a partition.
+    default void onEarliestOffsetLookup() {}
+
     /// The client's `controller_mutation_rate` for the request that is being handled.
     default MutationQuota mutationQuota() {
         return MutationQuota.UNLIMITED;

@@ -1,6 +1,7 @@
 package io.moldau.broker.lag;
 
 import io.moldau.broker.lag.value.GroupLag;
+import io.moldau.broker.net.FetchingClient;
 import io.moldau.broker.partition.ItemsByShard;
 import io.moldau.broker.partition.KnownRange;
 import io.moldau.broker.partition.Partition;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes the lag of consumer groups. A group's first unread record is looked up in the log and
 /// cached until its committed offset changes, so idle groups cost nothing.
+///
+/// An assigned partition without an offset has a lag too. Its member has started at the log start if
+/// it has asked this node for that offset. Otherwise only the records since the group's last
+/// rebalance count, which it receives with any `auto.offset.reset`.
 ///
 /// A first lookup may have to open a log, and after a restart that applies to all partitions. First
 /// lookups therefore have a time budget, and those that exceed it are left for the next call.
@@ -44,6 +50,7 @@ public final class GroupLagCalculator {
 
     private final ReplicaManager replicaManager;
     private final Supplier<CommittedOffsets> offsets;
+    private final Supplier<List<FetchingClient>> fetchers;
     private final long firstLookupBudgetNanos;
     private final int lookupsMax;
     private final boolean fallsBackToOffsetLag;
@@ -55,20 +62,39 @@ public final class GroupLagCalculator {
     /// The previous results for offset 0 of each partition.
     private volatile Map<TopicPartition, GroupLag> rangeCache = Map.of();
 
+    /// @param sinceMs without an offset, the time from which records count; 0 for all
     /// @param previous the previous result, if any
     private record GroupPosition(
-            String group, Partition partition, long committed, @Nullable GroupLag previous) {}
+            String group,
+            Partition partition,
+            long committed,
+            long sinceMs,
+            @Nullable GroupLag previous) {
+        GroupPosition(
+                String group, Partition partition, long committed, @Nullable GroupLag previous) {
+            this(group, partition, committed, 0, previous);
+        }
 
-    public GroupLagCalculator(ReplicaManager replicaManager, Supplier<CommittedOffsets> offsets) {
-        this(replicaManager, offsets, FIRST_LOOKUP_BUDGET_MS, LOOKUPS_MAX, false);
+        boolean hasOffset() {
+            return committed != GroupLag.NO_OFFSET;
+        }
+    }
+
+    public GroupLagCalculator(
+            ReplicaManager replicaManager,
+            Supplier<CommittedOffsets> offsets,
+            Supplier<List<FetchingClient>> fetchers) {
+        this(replicaManager, offsets, fetchers, FIRST_LOOKUP_BUDGET_MS, LOOKUPS_MAX, false);
     }
 
     /// Returns a calculator with a shorter time budget, for responses that a user waits for. Beyond
     /// the budget, it returns [offset lags][GroupLag#offsetLag].
     public static GroupLagCalculator interactive(
-            ReplicaManager replicaManager, Supplier<CommittedOffsets> offsets) {
+            ReplicaManager replicaManager,
+            Supplier<CommittedOffsets> offsets,
+            Supplier<List<FetchingClient>> fetchers) {
         return new GroupLagCalculator(
-                replicaManager, offsets, INTERACTIVE_BUDGET_MS, LOOKUPS_MAX, true);
+                replicaManager, offsets, fetchers, INTERACTIVE_BUDGET_MS, LOOKUPS_MAX, true);
     }
 
     /// @param firstLookupBudgetMs the time after which a shard skips first lookups; it always
@@ -76,6 +102,7 @@ public final class GroupLagCalculator {
     GroupLagCalculator(
             ReplicaManager replicaManager,
             Supplier<CommittedOffsets> offsets,
+            Supplier<List<FetchingClient>> fetchers,
             long firstLookupBudgetMs,
             int lookupsMax,
             boolean fallsBackToOffsetLag) {
@@ -83,6 +110,7 @@ public final class GroupLagCalculator {
         this.lookupsMax = lookupsMax;
         this.replicaManager = replicaManager;
         this.offsets = offsets;
+        this.fetchers = fetchers;
         this.firstLookupBudgetNanos = TimeUnit.MILLISECONDS.toNanos(firstLookupBudgetMs);
     }
 
@@ -122,7 +150,7 @@ public final class GroupLagCalculator {
                 if (readsLogs && (position.previous != null || hasTimeForAnother())) {
                     lag = lagOf(position, nowMs);
                     lookups++;
-                } else if (fallsBackToOffsetLag || !readsLogs) {
+                } else if (position.hasOffset() && (fallsBackToOffsetLag || !readsLogs)) {
                     lag = offsetLagOf(position, nowMs);
                     lookups++;
                 }
@@ -154,6 +182,7 @@ public final class GroupLagCalculator {
                 otherGroups.add(group);
             }
         }
+        addUncommitted(AssignedPartitions.groups(replicaManager.image()), positions);
         var lags = await.apply(lookUp(positions));
         updateCache(lags);
         var ranges = await.apply(lookUp(otherGroups.isEmpty() ? List.of() : startPositions()));
@@ -170,6 +199,7 @@ public final class GroupLagCalculator {
     public CompletableFuture<List<GroupLag>> readGroup(String group) {
         var positions = new ArrayList<GroupPosition>();
         addPositions(group, positions);
+        addUncommitted(List.of(group), positions);
         return lookUp(positions);
     }
 
@@ -205,6 +235,40 @@ public final class GroupLagCalculator {
                     }
                 };
         offsets.get().forEach(group, visitor);
+    }
+
+    private void addUncommitted(Collection<String> groups, List<GroupPosition> positions) {
+        var image = replicaManager.image();
+        var committed = offsets.get().withExpired();
+        Set<AssignedPartitions.Client> fromEarliest = null;
+        for (var each = groups.iterator(); each.hasNext() && positions.size() < lookupsMax; ) {
+            var group = each.next();
+            for (var owned : AssignedPartitions.of(image, group).entrySet()) {
+                var name = owned.getKey();
+                var partition = replicaManager.leaderPartitionOrNull(name);
+                if (partition == null
+                        || committed.get(group, name.topic(), name.partition()) != null) {
+                    continue;
+                }
+                fromEarliest = fromEarliest == null ? clientsFromEarliest() : fromEarliest;
+                positions.add(
+                        new GroupPosition(
+                                group,
+                                partition,
+                                GroupLag.NO_OFFSET,
+                                fromEarliest.contains(owned.getValue())
+                                        ? 0
+                                        : AssignedPartitions.assignedAtMs(image, group),
+                                cache.getOrDefault(group, Map.of()).get(name)));
+            }
+        }
+    }
+
+    private Set<AssignedPartitions.Client> clientsFromEarliest() {
+        return fetchers.get().stream()
+                .filter(FetchingClient::hasAskedForEarliest)
+                .map(each -> new AssignedPartitions.Client(each.clientId(), each.host()))
+                .collect(Collectors.toSet());
     }
 
     private List<GroupPosition> startPositions() {
@@ -276,7 +340,13 @@ public final class GroupLagCalculator {
         if (isCacheValid(position, log, highWatermark)) {
             return position.previous.at(highWatermark, nowMs);
         }
-        var found = nextRecord(position.partition, log, position.committed, highWatermark);
+        long from =
+                position.sinceMs == 0
+                        ? position.committed
+                        : log.offsetForTimestamp(position.sinceMs)
+                                .map(TimestampOffset::offset)
+                                .orElse(highWatermark);
+        var found = nextRecord(position.partition, log, from, highWatermark);
         return new GroupLag(
                 position.group,
                 position.partition.name(),
@@ -312,6 +382,7 @@ public final class GroupLagCalculator {
             GroupPosition position, PartitionLog log, long highWatermark) {
         var previous = position.previous;
         return previous != null
+                && position.hasOffset()
                 && previous.committed() == position.committed
                 && previous.next() >= log.logStartOffset()
                 && (previous.next() < previous.end() || previous.end() == highWatermark)

@@ -12,6 +12,8 @@ import java.util.Map;
 /// @param otherGroups the summed offset lags of the remaining groups
 public record GroupLags(List<GroupLag> partitions, List<TopicLag> otherGroups) {
     /// The sums of one group over the partitions of one topic.
+    ///
+    /// @param partitions the number of those that have an offset
     public record TopicLag(
             String group, String topic, int partitions, long committed, long records) {
         private TopicLag plus(TopicLag other) {
@@ -31,7 +33,9 @@ public record GroupLags(List<GroupLag> partitions, List<TopicLag> otherGroups) {
             var topic = lag.partition().topic();
             sums.merge(
                     List.of(lag.group(), topic),
-                    new TopicLag(lag.group(), topic, 1, lag.committed(), lag.records()),
+                    lag.hasOffset()
+                            ? new TopicLag(lag.group(), topic, 1, lag.committed(), lag.records())
+                            : new TopicLag(lag.group(), topic, 0, 0, lag.records()),
                     TopicLag::plus);
         }
         var all = new ArrayList<>(sums.values());

@@ -33,12 +33,36 @@ public final class LagHistory {
     static final int TOPICS_MAX = 1_000;
 
     private static final int WATCHED_MAX = 16;
+    private static final int ADVANCES_MIN = 3;
     private static final long INTERVAL_MS = TrafficHistory.INTERVAL_MS;
     private static final int SAMPLES_MAX = TrafficHistory.SAMPLES_MAX;
     private static final int WINDOW_SAMPLES = (int) (WINDOW_MS / INTERVAL_MS) + 1;
 
     /// The offsets of a group on one partition at an earlier time.
     public record Offsets(long atMs, long committed, long end) {}
+
+    /// The latest samples of a partition, and the series of advances that ends in them.
+    private static final class Recent {
+        final Deque<Offsets> samples = new ArrayDeque<>(WINDOW_SAMPLES);
+        int advances;
+        long advancedAtMs;
+
+        void add(Offsets sample) {
+            // One record is the step of a skip.
+            if (!samples.isEmpty() && sample.committed() > samples.getLast().committed() + 1) {
+                advances = isAdvancing(sample.atMs()) ? Math.min(advances + 1, ADVANCES_MIN) : 1;
+                advancedAtMs = sample.atMs();
+            }
+            if (samples.size() == WINDOW_SAMPLES) {
+                samples.removeFirst();
+            }
+            samples.add(sample);
+        }
+
+        boolean isAdvancing(long nowMs) {
+            return nowMs - advancedAtMs <= WINDOW_MS + INTERVAL_MS;
+        }
+    }
 
     /// @param partitions the number of partitions that `records` covers
     public record Sample(long atMs, long records, int partitions) {}
@@ -57,7 +81,7 @@ public final class LagHistory {
     private static final class Series {
         final float[] records = new float[SAMPLES_MAX];
         final int[] partitions = new int[SAMPLES_MAX];
-        Map<Integer, Deque<Offsets>> recent = Map.of();
+        Map<Integer, Recent> recent = Map.of();
         long lastMs;
     }
 
@@ -117,17 +141,15 @@ public final class LagHistory {
         topic.records[indexOf(atMs)] = (float) lags.stream().mapToLong(GroupLag::records).sum();
         topic.partitions[indexOf(atMs)] = lags.size();
         topic.lastMs = atMs;
-        var recent = HashMap.<Integer, Deque<Offsets>>newHashMap(lags.size());
+        var recent = HashMap.<Integer, Recent>newHashMap(lags.size());
         for (var lag : lags) {
-            var samples = topic.recent.get(lag.partition().partition());
+            var offsets = topic.recent.get(lag.partition().partition());
             // Earlier samples say nothing about a group that was reset to a lower offset.
-            if (samples == null || lag.committed() < samples.getLast().committed()) {
-                samples = new ArrayDeque<>(WINDOW_SAMPLES);
-            } else if (samples.size() == WINDOW_SAMPLES) {
-                samples.removeFirst();
+            if (offsets == null || lag.committed() < offsets.samples.getLast().committed()) {
+                offsets = new Recent();
             }
-            samples.add(new Offsets(atMs, lag.committed(), lag.end()));
-            recent.put(lag.partition().partition(), samples);
+            offsets.add(new Offsets(atMs, lag.committed(), lag.end()));
+            recent.put(lag.partition().partition(), offsets);
         }
         topic.recent = recent;
     }
@@ -139,16 +161,28 @@ public final class LagHistory {
     /// Returns the offsets of about [#WINDOW_MS] ago; null if they are unknown.
     public synchronized @Nullable Offsets earlier(
             String group, TopicPartition partition, long nowMs) {
-        var topic = series.get(new Key(group, partition.topic()));
-        var samples = topic == null ? null : topic.recent.get(partition.partition());
-        if (samples != null) {
-            for (var sample : samples.reversed()) {
+        var recent = recent(group, partition);
+        if (recent != null) {
+            for (var sample : recent.samples.reversed()) {
                 if (nowMs - sample.atMs() >= WINDOW_MS) {
                     return nowMs - sample.atMs() < 3 * WINDOW_MS ? sample : null;
                 }
             }
         }
         return null;
+    }
+
+    /// Returns true if the offset keeps advancing. Fewer advances may be resets, which look like the
+    /// commits of a consumer outside the group.
+    public synchronized boolean advancesRepeatedly(
+            String group, TopicPartition partition, long nowMs) {
+        var recent = recent(group, partition);
+        return recent != null && recent.advances == ADVANCES_MIN && recent.isAdvancing(nowMs);
+    }
+
+    private @Nullable Recent recent(String group, TopicPartition partition) {
+        var topic = series.get(new Key(group, partition.topic()));
+        return topic == null ? null : topic.recent.get(partition.partition());
     }
 
     /// Returns the samples of a group on a topic, oldest first.

@@ -67,7 +67,7 @@ public final class LagSampler {
         var groups = new LinkedHashSet<>(history.watched());
         groups.addAll(metadata.offsets().groups());
         var committed =
-                new GroupLagCalculator(replicaManager, metadata::offsets)
+                new GroupLagCalculator(replicaManager, metadata::offsets, List::of)
                         .offsetLags(groups, LagHistory.OFFSETS_MAX);
         return hasShareGroups
                 ? committed.thenCombine(

@@ -67,6 +67,7 @@ final class ConnectionStats {
                         fetch.topicId(),
                         fetch.readCommitted(),
                         connection.hasFetchedRecords(),
+                        connection.hasAskedForEarliest(),
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - fetch.atNanos()),
                         last != null && last.isPrevailing() ? throttleTimeMs() : 0);
     }

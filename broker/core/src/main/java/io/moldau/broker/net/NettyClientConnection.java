@@ -44,6 +44,7 @@ final class NettyClientConnection implements ClientConnection {
     private MutationQuota mutationQuota = MutationQuota.UNLIMITED;
     private volatile @Nullable LastFetch lastFetch;
     private volatile boolean hasFetchedRecords;
+    private volatile boolean hasAskedForEarliest;
     private volatile String softwareName = UNKNOWN_SOFTWARE;
     private volatile String softwareVersion = UNKNOWN_SOFTWARE;
 
@@ -160,6 +161,15 @@ final class NettyClientConnection implements ClientConnection {
     @Override
     public void onRecordsFetched() {
         hasFetchedRecords = true;
+    }
+
+    @Override
+    public void onEarliestOffsetLookup() {
+        hasAskedForEarliest = true;
+    }
+
+    boolean hasAskedForEarliest() {
+        return hasAskedForEarliest;
     }
 
     boolean hasFetchedRecords() {

@@ -30,6 +30,26 @@ class LagHistoryTest {
     }
 
     @Test
+    void skipsAndSingleResetsAreNoRepeatedAdvance() {
+        long[] offsets = {0, 1, 2, 3, 4, 500, 500, 600};
+        for (int i = 0; i < offsets.length; i++) {
+            history.add(timeOf(i), List.of(lag("billing", offsets[i], 1_000)));
+        }
+
+        assertThat(history.advancesRepeatedly("billing", ORDERS, timeOf(7))).isFalse();
+    }
+
+    @Test
+    void aCommitEachMinuteIsARepeatedAdvanceUntilItEnds() {
+        for (int i = 0; i <= 20; i++) {
+            history.add(timeOf(i), List.of(lag("billing", 10L * (i / 6), 1_000)));
+        }
+
+        assertThat(history.advancesRepeatedly("billing", ORDERS, timeOf(24))).isTrue();
+        assertThat(history.advancesRepeatedly("billing", ORDERS, timeOf(27))).isFalse();
+    }
+
+    @Test
     void hasEarlierOffsetsOnlyAfterAWholeWindow() {
         addSamples(0, 6);
         assertThat(history.earlier("billing", ORDERS, timeOf(6))).isNull();

@@ -77,11 +77,11 @@ public final class GroupMetrics extends MetricSource {
         sink.gauges(
                 "kafka_consumergroup_current_offset",
                 "Committed offset of the group",
-                lags,
+                lags.filter(GroupLag::hasOffset),
                 GroupLag::committed);
         sink.gauges(
                 "kafka_consumergroup_lag",
-                "Records that the group has not consumed yet",
+                "Records that the group has not consumed yet, also in an assigned partition without an offset",
                 lags,
                 GroupLag::records);
         sink.gauges(
@@ -95,7 +95,7 @@ public final class GroupMetrics extends MetricSource {
         sink.gauges(
                 "kafka_consumergroup_current_offset_sum",
                 "Sum of the group's committed offsets over the partitions that this node leads",
-                sums,
+                sums.filter(sum -> sum.partitions() > 0),
                 TopicLag::committed);
         sink.gauges(
                 "kafka_consumergroup_lag_sum",

@@ -379,7 +379,7 @@ final class AdminApi implements RouteSecurity {
     private void serveGroupQueries(LocalNode local) {
         var lags =
                 GroupLagCalculator.interactive(
-                        coordinators.replicaManager(), node.quorum()::offsets);
+                        coordinators.replicaManager(), node.quorum()::offsets, network.server()::fetchingClients);
         var reporter =
                 new GroupReporter(
                         coordinators.groups(),
@@ -387,6 +387,7 @@ final class AdminApi implements RouteSecurity {
                         lags,
                         lagSampler.history(),
                         shareGroups.requests().manager(),
+                        node.quorum()::image,
                         node.clock());
         local.serve(NodeQueries.GROUPS, _ -> reporter.groups());
         local.serve(NodeQueries.OFFSETS, request -> reporter.offsets(request.group()));

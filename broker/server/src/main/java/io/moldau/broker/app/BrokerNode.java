@@ -251,6 +251,7 @@ public final class BrokerNode implements AutoCloseable {
         initialNodes =
                 new InitialNodes(quorum, isFirstStart ? membership.summary().nodeIds().size() : 0);
         var network = add(bindListeners(node, authentication, router, telemetry));
+        add(new GroupLagSubsystem(coordinators, network));
         add(JmxSubsystem.open(cluster, coordinators, shareGroups, network, remoteStats));
         register(node, directories, replicas.logManager(), report);
 

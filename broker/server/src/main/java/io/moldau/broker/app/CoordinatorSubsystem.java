@@ -20,10 +20,8 @@ import io.moldau.broker.group.StreamsGroupCoordinator;
 import io.moldau.broker.group.UpcomingOffsetExpiry;
 import io.moldau.broker.group.common.GroupView;
 import io.moldau.broker.group.streams.StreamsGroupSettings;
-import io.moldau.broker.lag.GroupLagCalculator;
 import io.moldau.broker.limits.ExpiredOffsetsEvictor;
 import io.moldau.broker.limits.MetadataMemory;
-import io.moldau.broker.metrics.GroupMetrics;
 import io.moldau.broker.metrics.MetricSource;
 import io.moldau.broker.metrics.StreamsGroupMetrics;
 import io.moldau.broker.partition.ReplicaManager;
@@ -148,15 +146,10 @@ record CoordinatorSubsystem(
 
     @Override
     public List<MetricSource> metrics() {
-        var lags = new GroupLagCalculator(replicaManager, node.quorum()::offsets);
         var streams = new StreamsGroupCoordinator(groups);
         return List.of(
                 new StreamsGroupMetrics(
-                        () -> Subsystem.await(streams.describeActive()), streams::rebalanceCount),
-                new GroupMetrics(
-                        () -> lags.read(Subsystem::await),
-                        this::memberCounts,
-                        this::expiringOffsets));
+                        () -> Subsystem.await(streams.describeActive()), streams::rebalanceCount));
     }
 
     @Override
@@ -176,12 +169,12 @@ record CoordinatorSubsystem(
         return new StoredRebalances(node.nodeId(), node.quorum(), groups);
     }
 
-    private Map<String, Integer> memberCounts() {
+    Map<String, Integer> memberCounts() {
         return Subsystem.await(groups.list()).stream()
                 .collect(Collectors.toMap(GroupView::groupId, group -> group.members().size()));
     }
 
-    private List<UpcomingOffsetExpiry> expiringOffsets() {
+    List<UpcomingOffsetExpiry> expiringOffsets() {
         return Subsystem.await(groups.expiringOffsets());
     }
 }

@@ -26,7 +26,8 @@ public final class GroupModel {
 
     /// @param state `Unknown` if the coordinator is unavailable
     /// @param topics the number of topics for which the group has offsets
-    /// @param lagRecords null unless the lag of all partitions is known
+    /// @param lagRecords null unless the lag of all partitions with an offset is known. It includes
+    ///   the assigned partitions without one.
     /// @param lagSeconds the age of the oldest unread record; null for a share group
     /// @param progress `stuck`, `no_member`, `behind` or `catching_up` if records have been unread
     ///   for 70 s; `no_commit` if the group has consumers and no offset

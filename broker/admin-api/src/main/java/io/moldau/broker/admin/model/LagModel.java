@@ -38,6 +38,8 @@ public final class LagModel {
             String advice) {}
 
     /// @param offset null if the group has committed none
+    /// @param lagRecords without an offset, counts from where the member has started, or else from
+    ///   the last rebalance
     /// @param writtenPerSecond the average of the last 70 s, like `readPerSecond`
     /// @param member the owner; for a share group, one of them
     /// @param cause that of its [LagFinding]; null if it has no lasting lag

@@ -64,6 +64,7 @@ public final class RecordModel {
     /// @param search text that a record must contain; ASCII letters match in any case
     /// @param limit the maximum number of records; 50 by default, and 10,000 for an export
     /// @param filter an expression that a record must satisfy
+    /// @param undecodable whether to return only the records whose key or value does not decode
     public record RecordQuery(
             @Nullable Integer partition,
             @Nullable ReadFrom from,
@@ -75,7 +76,8 @@ public final class RecordModel {
             @Nullable Integer limit,
             @Nullable String filter,
             @Nullable DataFormat keyFormat,
-            @Nullable DataFormat valueFormat) {
+            @Nullable DataFormat valueFormat,
+            boolean undecodable) {
 
         /// Returns the query that continues this one at a cursor.
         public RecordQuery continuedAt(String next) {
@@ -90,7 +92,8 @@ public final class RecordModel {
                     limit,
                     filter,
                     keyFormat,
-                    valueFormat);
+                    valueFormat,
+                    undecodable);
         }
     }
 

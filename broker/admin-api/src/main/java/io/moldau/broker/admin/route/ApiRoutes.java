@@ -61,6 +61,8 @@ import io.moldau.broker.admin.model.GroupModel.ResetOffsetsRequest;
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.Page;
 import io.moldau.broker.admin.model.PageQuery;
+import io.moldau.broker.admin.model.PositionModel.GroupPositions;
+import io.moldau.broker.admin.model.PositionModel.PositionsRequest;
 import io.moldau.broker.admin.model.RecordModel.ExportRequest;
 import io.moldau.broker.admin.model.RecordModel.Idempotence;
 import io.moldau.broker.admin.model.RecordModel.ProduceRecordRequest;
@@ -363,6 +365,11 @@ public final class ApiRoutes {
             route("GET /groups/{group}/lag", GroupRequest.class, LagExplanation.class)
                     .summary(
                             "Explains the lag: its causes, its last hour and each partition's member")
+                    .requires(onGroup(DESCRIBE, ApiKeys.DESCRIBE_GROUPS));
+    public static final ApiRoute<PositionsRequest, GroupPositions> POSITIONS =
+            route("GET /groups/{group}/positions", PositionsRequest.class, GroupPositions.class)
+                    .summary(
+                            "Shows the records at which the group does not advance, for topics with READ, and whether they decode")
                     .requires(onGroup(DESCRIBE, ApiKeys.DESCRIBE_GROUPS));
     public static final ApiRoute<GroupListRequest, Page<Rebalance>> REBALANCES =
             list("GET /groups/{group}/rebalances", GroupListRequest.class, Rebalance.class)

@@ -195,7 +195,7 @@ public final class NodeQueries {
 
     public record ActiveGroup(String group, String type, String state, int members) {}
 
-    /// @param partitions the number of partitions whose lag is known and included
+    /// @param partitions the number of partitions with an offset whose lag is known and included
     /// @param progress see [GroupProgress]
     public record LagSum(
             String group,
@@ -220,7 +220,18 @@ public final class NodeQueries {
     }
 
     /// @param offsets those of the partitions that the node leads
-    public record OffsetsReport(List<GroupOffset> offsets) {}
+    /// @param uncommitted its other partitions that are assigned to a member
+    public record OffsetsReport(List<GroupOffset> offsets, List<UncommittedLag> uncommitted) {}
+
+    /// @param nextOffset that of the first record that counts
+    /// @param progress see [GroupProgress]
+    public record UncommittedLag(
+            String topic,
+            int partition,
+            long nextOffset,
+            long records,
+            double seconds,
+            @Nullable String progress) {}
 
     /// @param clientIds those of the group's members
     public record ProgressRequest(String group, List<String> topics, List<String> clientIds) {}
@@ -237,8 +248,10 @@ public final class NodeQueries {
     }
 
     /// @param ageMs the age of the sample by the node's clock
+    /// @param mayBeReset whether the offset does not advance repeatedly, so that a reset may have
+    ///   moved it since the sample
     public record EarlierOffsets(
-            String topic, int partition, long ageMs, long committed, long end) {}
+            String topic, int partition, long ageMs, long committed, long end, boolean mayBeReset) {}
 
     /// A connection that last fetched from one of the requested topics; see `FetchingClient`.
     public record Fetcher(

@@ -14,7 +14,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.NullMarked;
 
 /// Gives each partition of a group one [LagCause].
@@ -28,6 +31,9 @@ public final class LagDiagnosis {
 
     /// A member that keeps rejoining is absent for less.
     private static final long ABSENCE_MS_MAX = 30_000;
+
+    private static final Set<LagCause> STANDING =
+            Set.of(LagCause.STUCK_MEMBER, LagCause.REBALANCES, LagCause.NO_MEMBER, LagCause.UNKNOWN);
 
     private final RecentRebalances rebalances;
     private final Map<String, Progress> members = new HashMap<>();
@@ -43,6 +49,11 @@ public final class LagDiagnosis {
         }
     }
 
+    /// A partition with unread records on which the group does not advance.
+    ///
+    /// @param isStuck false if the group may merely be stopped, or there is no verdict yet
+    public record Standing(PartitionFacts facts, boolean isStuck) {}
+
     /// @param state the group's, as in Kafka
     /// @param history oldest first
     /// @param partitionCounts by topic
@@ -56,7 +67,7 @@ public final class LagDiagnosis {
         for (var each : partitions) {
             members.merge(
                     each.ownerId(),
-                    new Progress(each.offset() != null, each.isLate() && each.hasAdvanced()),
+                    new Progress(each.offset() != null, each.isLate() && isAdvancing(each)),
                     Progress::or);
             var topic = each.name().topic();
             topics.merge(
@@ -74,6 +85,13 @@ public final class LagDiagnosis {
                                         .thenComparing(
                                                 PartitionFacts::name, ClusterRequests.BY_NAME))
                         .toList();
+    }
+
+    /// Without a member, or just after one has joined, a single step is that of a skip or a reset.
+    private boolean isAdvancing(PartitionFacts partition) {
+        return partition.owner() == null || rebalances.sinceLastMs() < LagHistory.WINDOW_MS
+                ? partition.hasAdvancedRepeatedly()
+                : partition.hasAdvanced();
     }
 
     private LagCause causeOf(PartitionFacts partition) {
@@ -117,9 +135,9 @@ public final class LagDiagnosis {
 
     /// An application that assigns partitions to itself commits without being a member.
     private boolean isConsumedWithoutMember(PartitionFacts partition) {
-        return rebalances.sinceLastMs() > 2 * LagHistory.WINDOW_MS
-                && (partition.hasAdvanced()
-                        || partition.hasRecentCommit(rebalances.nowMs())
+        return rebalances.sinceLastMs() > 3 * LagHistory.WINDOW_MS
+                && (isAdvancing(partition)
+                        || (!partition.hasAdvanced() && partition.hasRecentCommit(rebalances.nowMs()))
                         || unlessRecent(partition) == LagCause.NONE
                         || (partition.isLate() && progressOf(partition).advancesLate()));
     }
@@ -139,9 +157,17 @@ public final class LagDiagnosis {
             var fetcher = partition.fetcher();
             boolean hasWork =
                     Objects.requireNonNull(partition.log()).hasLateRecords()
+                            || (partition.uncommitted() != null
+                                    && partition.uncommitted().progress() != null)
                             || (!member.hasCommitted()
                                     && (fetcher == null || fetcher.hasRecords()));
-            return hasWork ? stuck : LagCause.NONE;
+            if (hasWork) {
+                return member.advancesLate() ? LagCause.SLOW_MEMBER : stuck;
+            }
+            return LagCause.NONE;
+        }
+        if (partition.isLate() && partition.hasAdvanced() && !member.advancesLate()) {
+            return LagCause.UNKNOWN;
         }
         return switch (partition.trend()) {
             case CURRENT, UNKNOWN -> unlessRecent(partition);
@@ -199,6 +225,28 @@ public final class LagDiagnosis {
         return byLag.stream().limit(limit).map(this::describe).toList();
     }
 
+    public Optional<PartitionFacts> factsOf(TopicPartition name) {
+        return byLag.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    /// Returns the partitions in which a record may block the group: those of stuck members first,
+    /// and then by the age of the first unread record, since one record blocks all of a member's.
+    /// An application that fails at a record often stops or keeps restarting.
+    public List<Standing> standing() {
+        return byLag.stream()
+                .filter(each -> STANDING.contains(causes.get(each)) && !isAdvancing(each))
+                .map(each ->
+                        new Standing(
+                                each,
+                                causes.get(each) == LagCause.STUCK_MEMBER
+                                        || causes.get(each) == LagCause.REBALANCES))
+                .sorted(
+                        Comparator.comparing((Standing each) -> !each.isStuck())
+                                .thenComparingDouble(each ->
+                                        -Objects.requireNonNullElse(each.facts().lagSeconds(), 0.0)))
+                .toList();
+    }
+
     private PartitionLag describe(PartitionFacts partition) {
         var offset = partition.offset();
         var owner = partition.owner();
@@ -207,8 +255,8 @@ public final class LagDiagnosis {
                 partition.name().topic(),
                 partition.name().partition(),
                 offset == null ? null : offset.offset(),
-                offset == null ? null : offset.lagRecords(),
-                offset == null ? null : offset.lagSeconds(),
+                partition.lagRecords(),
+                partition.lagSeconds(),
                 partition.writtenPerSecond(),
                 partition.readPerSecond(),
                 owner == null ? null : owner.memberId(),

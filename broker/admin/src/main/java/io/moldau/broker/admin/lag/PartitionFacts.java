@@ -2,6 +2,7 @@ package io.moldau.broker.admin.lag;
 
 import io.moldau.broker.admin.cluster.NodeQueries.EarlierOffsets;
 import io.moldau.broker.admin.cluster.NodeQueries.Fetcher;
+import io.moldau.broker.admin.cluster.NodeQueries.UncommittedLag;
 import io.moldau.broker.admin.model.GroupModel.GroupMember;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
 import io.moldau.broker.lag.LagHistory;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// What is known of a group on one partition.
 ///
 /// @param offset null if the group has committed none
+/// @param uncommitted the lag without an offset, if the leader has reported it
 /// @param log null if the leader is unavailable
 /// @param owner for a share group, one of them
 /// @param fetcher the connection that has the owner's host and client id
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record PartitionFacts(
         TopicPartition name,
         @Nullable GroupOffset offset,
+        @Nullable UncommittedLag uncommitted,
         @Nullable Log log,
         @Nullable EarlierOffsets earlier,
         @Nullable GroupMember owner,
@@ -42,12 +45,40 @@ public record PartitionFacts(
         }
     }
 
-    /// Without an offset, returns all records of the partition.
+    /// Without an offset, returns all records of the partition, unless the leader knows of some that
+    /// are unread.
     long lag() {
+        if (uncommitted != null && uncommitted.records() > 0) {
+            return uncommitted.records();
+        }
         if (offset == null) {
             return log == null ? 0 : log.end() - log.start();
         }
         return Objects.requireNonNullElse(offset.lagRecords(), 0L);
+    }
+
+    /// Returns the lag that tables and metrics show.
+    @Nullable Long lagRecords() {
+        if (offset != null) {
+            return offset.lagRecords();
+        }
+        return uncommitted == null ? null : uncommitted.records();
+    }
+
+    @Nullable Double lagSeconds() {
+        if (offset != null) {
+            return offset.lagSeconds();
+        }
+        return uncommitted == null ? null : uncommitted.seconds();
+    }
+
+    /// Returns the first offset that the group has not read, as far as that is known.
+    public long position(Log bounds) {
+        long position = offset != null ? offset.offset() : bounds.start();
+        if (uncommitted != null && uncommitted.records() > 0) {
+            position = uncommitted.nextOffset();
+        }
+        return Math.clamp(position, bounds.start(), Math.max(bounds.start(), bounds.end()));
     }
 
     boolean isUnavailable() {
@@ -77,6 +108,11 @@ public record PartitionFacts(
 
     boolean hasAdvanced() {
         return offset != null && earlier != null && offset.offset() > earlier.committed();
+    }
+
+    /// Returns true if the offset has advanced in a way that a skip or a reset does not explain.
+    boolean hasAdvancedRepeatedly() {
+        return hasAdvanced() && earlier != null && !earlier.mayBeReset();
     }
 
     /// Returns true if the next unread record is the first of an open transaction.

@@ -60,7 +60,7 @@ public final class RecordBrowser {
                 new RecordSelection(
                         topic.name(),
                         selector,
-                        codecs.decoders(call, topic.name(), query, !selector.selectsAll()),
+                        codecs.decoders(call, topic.name(), query.keyFormat(), query.valueFormat(), !selector.selectsAll()),
                         false);
         try {
             var read = awaitRecords(call, topic, query, selection, waitMs);
@@ -91,6 +91,7 @@ public final class RecordBrowser {
                 query.search(),
                 query.searchIn(),
                 query.filter(),
+                query.undecodable(),
                 Instant.ofEpochMilli(clock.wallMs()));
     }
 
@@ -162,7 +163,7 @@ public final class RecordBrowser {
                 new RecordSelection(
                         topic.name(),
                         selector(request.query()),
-                        codecs.decoders(call, topic.name(), request.query(), true),
+                        codecs.decoders(call, topic.name(), request.query().keyFormat(), request.query().valueFormat(), true),
                         request.committedOnly());
         var read = new RecordRead(call, topic, request.query(), selection, request.until());
         var page =

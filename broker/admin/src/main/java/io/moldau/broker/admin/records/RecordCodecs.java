@@ -5,7 +5,6 @@ import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.LocalRegistry;
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.admin.model.RecordModel.Encoding;
-import io.moldau.broker.admin.model.RecordModel.RecordQuery;
 import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.config.BrokerConfig;
@@ -84,19 +83,19 @@ public final class RecordCodecs {
     /// @param waitsForRegistry whether the result depends on each record's schema. Otherwise a slow
     ///   registry causes an error on the record.
     RecordView.Decoders decoders(
-            ApiCall call, String topic, RecordQuery query, boolean waitsForRegistry) {
+            ApiCall call, String topic, @Nullable DataFormat keyFormat, @Nullable DataFormat valueFormat, boolean waitsForRegistry) {
         var subjects = lazySubjects(call, topic);
         return new RecordView.Decoders(
                 decoder(
                         call,
                         topic,
-                        CodecOptions.of(RecordPart.KEY, query.keyFormat()),
+                        CodecOptions.of(RecordPart.KEY, keyFormat),
                         subjects,
                         waitsForRegistry),
                 decoder(
                         call,
                         topic,
-                        CodecOptions.of(RecordPart.VALUE, query.valueFormat()),
+                        CodecOptions.of(RecordPart.VALUE, valueFormat),
                         subjects,
                         waitsForRegistry));
     }

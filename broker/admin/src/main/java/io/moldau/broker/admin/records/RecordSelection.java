@@ -16,11 +16,19 @@ record RecordSelection(
         RecordView.Decoders decoders,
         boolean isCommittedOnly) {
     RecordView view(StoredRecord record) {
-        return record.view(topic, decoders);
+        var view = record.view(topic, decoders);
+        if (selector.selectsOnlyUndecodable()) {
+            var _ = view.check(); // Adds the reason to the part that does not decode.
+        }
+        return view;
     }
 
     /// Lets the formats be guessed from the records that are about to be tested.
     void sample(List<StoredRecord> records) {
+        sample(decoders, records);
+    }
+
+    static void sample(RecordView.Decoders decoders, List<StoredRecord> records) {
         for (int i = 0; i < records.size() && decoders.needsSample(); i++) {
             var record = records.get(i).record();
             decoders.addToSample(record.key(), record.value(), record.headers());
@@ -31,7 +39,7 @@ record RecordSelection(
         if (isCommittedOnly && record.transaction() == TransactionOutcome.ABORTED) {
             return Verdict.NO_MATCH;
         }
-        var verdict = selector.selectsAll() ? Verdict.MATCH : selector.test(view(record));
+        var verdict = selector.selectsAll() ? Verdict.MATCH : selector.test(record.view(topic, decoders));
         return isCommittedOnly
                         && record.transaction() == TransactionOutcome.PENDING
                         && verdict instanceof Verdict.Match

@@ -42,8 +42,8 @@ public record GroupProgressReporter(
                 totals.merge(sample.atMs(), total, LagTotal::plus);
             }
             for (int index = 0; index < topic.partitions().size(); index++) {
-                var offsets =
-                        history.earlier(request.group(), new TopicPartition(name, index), nowMs);
+                var partition = new TopicPartition(name, index);
+                var offsets = history.earlier(request.group(), partition, nowMs);
                 if (offsets != null) {
                     earlier.add(
                             new EarlierOffsets(
@@ -51,7 +51,8 @@ public record GroupProgressReporter(
                                     index,
                                     nowMs - offsets.atMs(),
                                     offsets.committed(),
-                                    offsets.end()));
+                                    offsets.end(),
+!history.advancesRepeatedly(request.group(), partition, nowMs)));
                 }
             }
         }

@@ -7,26 +7,31 @@ import io.moldau.broker.admin.cluster.NodeQueries.GroupsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.LagSum;
 import io.moldau.broker.admin.cluster.NodeQueries.OffsetsReport;
 import io.moldau.broker.admin.cluster.NodeQueries.RebalancesReport;
+import io.moldau.broker.admin.cluster.NodeQueries.UncommittedLag;
 import io.moldau.broker.admin.cluster.NodeResults;
 import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.GroupModel.GroupOffset;
+import io.moldau.broker.admin.model.GroupModel.GroupSummary;
 import io.moldau.broker.admin.model.GroupModel.Rebalance;
 import io.moldau.broker.admin.model.GroupModel.RebalanceCause;
 import io.moldau.broker.admin.model.GroupModel.ShareProgress;
 import io.moldau.broker.group.GroupCoordinator;
 import io.moldau.broker.group.StoredRebalances;
 import io.moldau.broker.group.history.RebalanceReason;
+import io.moldau.broker.lag.AssignedPartitions;
 import io.moldau.broker.lag.GroupLagCalculator;
 import io.moldau.broker.lag.LagHistory;
 import io.moldau.broker.lag.LagTrend;
 import io.moldau.broker.lag.value.GroupLag;
 import io.moldau.broker.share.SharePartitionManager;
 import io.moldau.env.Clock;
+import io.moldau.metadata.ClusterImage;
 import io.moldau.proto.share.SharePartitionStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +42,7 @@ public record GroupReporter(
         GroupLagCalculator lags,
         LagHistory lagHistory,
         SharePartitionManager sharePartitions,
+        Supplier<ClusterImage> image,
         Clock clock) {
 
     public GroupsReport groups() {
@@ -72,24 +78,49 @@ public record GroupReporter(
 
     private LagSum sum(GroupLag lag, @Nullable Double seconds) {
         return new LagSum(
-                lag.group(), lag.partition().topic(), 1, lag.records(), seconds, progress(lag));
+                lag.group(), lag.partition().topic(), lag.hasOffset() ? 1 : 0, lag.records(), seconds, progress(lag));
     }
 
     private @Nullable String progress(GroupLag lag) {
         long nowMs = clock.wallMs();
+        if (!lag.hasOffset()) {
+            // It has no samples, so this relies on the timestamps.
+            long assignedMs = nowMs - AssignedPartitions.assignedAtMs(image.get(), lag.group());
+            return Math.min(assignedMs, lag.seconds() * 1000) >= LagHistory.WINDOW_MS
+                    ? GroupSummary.STUCK
+                    : null;
+        }
         var earlier =
                 lag.records() == 0 ? null : lagHistory.earlier(lag.group(), lag.partition(), nowMs);
-        return GroupProgress.of(
+        var trend =
                 LagTrend.of(
                         lag.committed(),
                         lag.end(),
                         lag.records(),
-                        LagTrend.Earlier.of(earlier, nowMs)));
+                        LagTrend.Earlier.of(earlier, nowMs));
+        boolean wasReset =
+                (trend == LagTrend.BEHIND || trend == LagTrend.CATCHING_UP)
+                        && !AssignedPartitions.mayHaveMembers(image.get(), lag.group())
+                        && !lagHistory.advancesRepeatedly(lag.group(), lag.partition(), nowMs);
+        return GroupProgress.of(wasReset ? LagTrend.STALLED : trend);
     }
 
     public OffsetsReport offsets(String group) {
+        var all = NodeResults.await(lags.readGroup(group));
+        var uncommitted =
+                all.stream()
+                        .filter(lag -> !lag.hasOffset())
+                        .map(lag ->
+                                new UncommittedLag(
+                                        lag.partition().topic(),
+                                        lag.partition().partition(),
+                                        lag.next(),
+                                        lag.records(),
+                                        lag.seconds(),
+                                        progress(lag)));
         var committed =
-                NodeResults.await(lags.readGroup(group)).stream()
+                all.stream()
+                        .filter(GroupLag::hasOffset)
                         .map(lag ->
                                 new GroupOffset(
                                         lag.partition().topic(),
@@ -104,7 +135,7 @@ public record GroupReporter(
         var shared =
                 NodeResults.await(sharePartitions.describeLatest(group)).stream()
                         .map(status -> shareOffset(status, progress(GroupLag.ofShare(status))));
-        return new OffsetsReport(Stream.concat(committed, shared).toList());
+        return new OffsetsReport(Stream.concat(committed, shared).toList(), uncommitted.toList());
     }
 
     public static GroupOffset shareOffset(SharePartitionStatus status, @Nullable String trend) {

@@ -27,6 +27,7 @@ import io.moldau.broker.admin.operation.ShownTopic;
 import io.moldau.broker.admin.records.CallerCluster;
 import io.moldau.broker.admin.records.DeadLetterLister;
 import io.moldau.broker.admin.records.IdempotenceToken;
+import io.moldau.broker.admin.records.PositionFinder;
 import io.moldau.broker.admin.records.ReadLimiter;
 import io.moldau.broker.admin.records.RecordBrowser;
 import io.moldau.broker.admin.records.RecordCodecs;
@@ -127,6 +128,10 @@ public final class ApiDispatcher implements HttpApi {
         var producer = new RecordProducer(clock, codecs);
         var resender = new RecordResender(clock, reads);
         handlers.on(ApiRoutes.RECORDS, browser::read);
+        handlers.on(
+                ApiRoutes.POSITIONS,
+                new PositionResource(new LagExplainer(clock), new PositionFinder(reads, codecs))
+                        ::find);
         handlers.on(ApiRoutes.EXPORT, browser::export);
         handlers.on(ApiRoutes.STRAY_RECORDS, browser::readStray);
         handlers.on(ApiRoutes.PRODUCE, producer::produce);

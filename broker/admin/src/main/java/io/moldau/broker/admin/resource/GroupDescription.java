@@ -41,6 +41,18 @@ record GroupDescription(
         };
     }
 
+    /// Returns the owner of each assigned partition; for a share group, one of them.
+    Map<TopicPartition, GroupMember> owners() {
+        var owners = new HashMap<TopicPartition, GroupMember>();
+        for (var member : members) {
+            for (var topic : member.assignment()) {
+                partitions(topic.topic(), topic.partitions())
+                        .forEach(partition -> owners.put(partition, member));
+            }
+        }
+        return owners;
+    }
+
     private static GroupDescription classic(ApiCall call, int coordinator, String id) {
         var request = new DescribeGroupsRequestData().setGroups(List.of(id));
         var response = call.send(coordinator, request, 6, DescribeGroupsResponseData.class);

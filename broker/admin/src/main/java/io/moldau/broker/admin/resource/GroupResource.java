@@ -5,6 +5,7 @@ import io.moldau.broker.admin.cluster.NodeQueries;
 import io.moldau.broker.admin.cluster.NodeQueries.ActiveGroup;
 import io.moldau.broker.admin.cluster.NodeQueries.LagSum;
 import io.moldau.broker.admin.cluster.NodeQueries.OffsetsReport;
+import io.moldau.broker.admin.cluster.NodeQueries.UncommittedLag;
 import io.moldau.broker.admin.model.GroupModel.DeleteGroupRequest;
 import io.moldau.broker.admin.model.GroupModel.GroupDetail;
 import io.moldau.broker.admin.model.GroupModel.GroupListRequest;
@@ -23,7 +24,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
@@ -73,7 +77,8 @@ record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
         var id = request.group();
         int coordinator = StoredGroups.requireCoordinator(call, id);
         var description = GroupDescription.of(call, coordinator, id);
-        var offsets = offsets(call, id).items();
+        var measured = measure(call, id, description.owners().keySet());
+        var offsets = measured.offsets().items();
         var partitions = new HashMap<String, Integer>();
         var lags = new ArrayList<LagSum>();
         for (var offset : offsets) {
@@ -88,6 +93,9 @@ record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
                                 offset.lagSeconds(),
                                 offset.progress()));
             }
+        }
+        for (var lag : measured.uncommitted().values()) {
+            lags.add(new LagSum(id, lag.topic(), 0, lag.records(), lag.seconds(), lag.progress()));
         }
         var type = StoredGroups.type(call, id);
         var state = new ActiveGroup(id, type, description.state(), description.members().size());
@@ -112,10 +120,18 @@ record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
                 all.unavailableNodes());
     }
 
+    /// @param uncommitted the assigned partitions without an offset whose leader has responded
+    record Measured(Page<GroupOffset> offsets, Map<TopicPartition, UncommittedLag> uncommitted) {}
+
     static Page<GroupOffset> offsets(ApiCall call, String id) {
+        return measure(call, id, Set.of()).offsets();
+    }
+
+    /// @param assigned partitions that the user may describe
+    static Measured measure(ApiCall call, String id, Set<TopicPartition> assigned) {
         var stored = StoredGroups.offsets(call, id);
         var leaders =
-                stored.keySet().stream()
+                Stream.concat(stored.keySet().stream(), assigned.stream())
                         .map(name -> call.image().partition(name.topic(), name.partition()))
                         .filter(Objects::nonNull)
                         .map(PartitionImage::leader)
@@ -144,7 +160,13 @@ record GroupResource(GroupSummaries summaries, LagExplainer explainer) {
             var committedAtMs = commit == null ? null : commit.commitTimestampMs();
             offsets.add(new GroupFilter(call).offset(id, lag, committedAtMs));
         });
-        return new Page<>(offsets, offsets.size(), reports.unavailable());
+        var uncommitted = new HashMap<TopicPartition, UncommittedLag>();
+        reports.concat(OffsetsReport::uncommitted)
+                .forEach(lag ->
+                        uncommitted.put(new TopicPartition(lag.topic(), lag.partition()), lag));
+        uncommitted.keySet().removeIf(name -> !assigned.contains(name) || stored.containsKey(name));
+        return new Measured(
+                new Page<>(offsets, offsets.size(), reports.unavailable()), uncommitted);
     }
 
     private static Page<Rebalance> rebalances(ApiCall call, GroupListRequest request) {

@@ -48,7 +48,10 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                         && results.byNode().containsKey(coordinator)) {
                     state = new ActiveGroup(id, StoredGroups.type(call, id), "Empty", 0);
                 }
-                var groupLags = lags.getOrDefault(id, List.of());
+                var groupLags =
+                        lags.getOrDefault(id, List.of()).stream()
+                                .filter(lag -> topics.contains(lag.topic()))
+                                .toList();
                 summaries.add(summary(call, id, coordinator, state, partitions, groupLags));
             }
         }
@@ -57,6 +60,7 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
 
     /// @param state null if the coordinator is unavailable
     /// @param partitions the number of the group's offsets in each topic to include
+    /// @param lags only of the topics to include
     static GroupSummary summary(
             ApiCall call,
             String id,
@@ -66,7 +70,7 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
             List<LagSum> lags) {
         LagSum lag = null;
         for (var part : lags) {
-            if (partitions.containsKey(part.topic())) {
+            if (partitions.containsKey(part.topic()) || part.partitions() == 0) {
                 lag = lag == null ? part : lag.plus(part);
             }
         }
@@ -84,11 +88,10 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                 partitions.size(),
                 complete == null ? null : complete.records(),
                 complete == null ? null : complete.seconds(),
-                lag == null ? progressWithoutLag(call, id, state) : progressOf(lag, state));
+                lag == null || partitions.isEmpty() ? progressWithoutLag(call, id, state) : progressOf(lag, state));
     }
 
-    /// Without an offset, the lag is unknown: the members may be stuck, idle or not meant to
-    /// commit.
+    /// Without any offset, the members may be stuck, idle or not meant to commit.
     private static @Nullable String progressWithoutLag(
             ApiCall call, String id, @Nullable ActiveGroup state) {
         return state != null

@@ -52,14 +52,22 @@ record LagExplainer(Clock clock) {
 
     private record Client(int node, String clientId, String host) {}
 
+    /// A diagnosis, and the explanation that it is part of.
+    record Diagnosed(LagDiagnosis diagnosis, LagExplanation explanation) {}
+
     LagExplanation explain(ApiCall call, GroupRequest request) {
+        return diagnose(call, request).explanation();
+    }
+
+    Diagnosed diagnose(ApiCall call, GroupRequest request) {
         var id = request.group();
         int coordinator = StoredGroups.requireCoordinator(call, id);
         var group = GroupDescription.of(call, coordinator, id);
         var rebalances = call.query(coordinator, NodeQueries.REBALANCES, request).rebalances();
-        var owners = ownersOf(group);
+        var owners = group.owners();
+        var measured = GroupResource.measure(call, id, owners.keySet());
         var offsets = new HashMap<TopicPartition, GroupOffset>();
-        GroupResource.offsets(call, id)
+        measured.offsets()
                 .items()
                 .forEach(offset ->
                         offsets.put(
@@ -96,6 +104,7 @@ record LagExplainer(Clock clock) {
                     new PartitionFacts(
                             name,
                             offsets.get(name),
+                            measured.uncommitted().get(name),
                             logs.get(name),
                             earlier.get(name),
                             owner,
@@ -109,7 +118,7 @@ record LagExplainer(Clock clock) {
                         facts,
                         topic -> call.topic(topic).partitions().size(),
                         nowMs);
-        return new LagExplanation(
+        var explanation = new LagExplanation(
                 id,
                 nowMs,
                 diagnosis.findings(),
@@ -117,18 +126,7 @@ record LagExplainer(Clock clock) {
                 facts.size(),
                 samplesOf(reports, offsets.size(), nowMs),
                 reports.unavailable());
-    }
-
-    private static Map<TopicPartition, GroupMember> ownersOf(GroupDescription group) {
-        var owners = new HashMap<TopicPartition, GroupMember>();
-        for (var member : group.members()) {
-            for (var topic : member.assignment()) {
-                topic.partitions()
-                        .forEach(index ->
-                                owners.put(new TopicPartition(topic.topic(), index), member));
-            }
-        }
-        return owners;
+        return new Diagnosed(diagnosis, explanation);
     }
 
     /// Partitions without an offset are not sampled, so this relies on the timestamps.

@@ -25,6 +25,7 @@ class LagDiagnosisTest {
     private final List<PartitionFacts> partitions = new ArrayList<>();
     private final List<Rebalance> rebalances = new ArrayList<>();
     private long commitAgeMs = 600_000;
+    private boolean mayBeReset;
 
     /// @param committedThen the committed offset 70 s ago, when the end was `endThen`
     private void partition(
@@ -43,8 +44,8 @@ class LagDiagnosisTest {
                                 NOW_MS - commitAgeMs,
                                 null,
                                 null),
-                        new PartitionFacts.Log(0, end, end, false),
-                        new EarlierOffsets("orders", index, 70_000, committedThen, endThen),
+                        null, new PartitionFacts.Log(0, end, end, false),
+                        new EarlierOffsets("orders", index, 70_000, committedThen, endThen, mayBeReset),
                         member == null ? null : member(member),
                         null,
                         null));
@@ -56,7 +57,7 @@ class LagDiagnosisTest {
                 new PartitionFacts(
                         new TopicPartition("orders", partitions.size()),
                         null,
-                        new PartitionFacts.Log(0, 50, 50, hasLateRecords),
+                        null, new PartitionFacts.Log(0, 50, 50, hasLateRecords),
                         null,
                         member(member),
                         new Fetcher(member, "127.0.0.1", true, hasFetchedRecords, 0, 0),
@@ -102,8 +103,8 @@ class LagDiagnosisTest {
                         new TopicPartition("orders", 0),
                         new GroupOffset(
                                 "orders", 0, 100, 120L, 20L, ageMs / 1000.0, NOW_MS, null, null),
-                        new PartitionFacts.Log(0, 100, 120, false),
-                        new EarlierOffsets("orders", 0, 70_000, 50, 60),
+                        null, new PartitionFacts.Log(0, 100, 120, false),
+                        new EarlierOffsets("orders", 0, 70_000, 50, 60, false),
                         member("anne"),
                         null,
                         new PartitionFacts.Transaction("job", ageMs, timeoutMs)));
@@ -238,6 +239,25 @@ class LagDiagnosisTest {
         partition(null, 0, 10_000, 6_000, 11_000);
 
         assertThat(causes()).containsExactly("catching_up");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "990"})
+    void aResetIsNoProgressOfAGroupWithoutMembers(long newOffset) {
+        commitAgeMs = 1_000;
+        mayBeReset = true;
+        partition(null, 0, 1_000, newOffset, 1_000);
+
+        assertThat(causes()).containsExactly("no_member");
+    }
+
+    @Test
+    void aMemberThatHasStartedAfterASkipIsNotYetSlow() {
+        mayBeReset = true;
+        partition("anne", 0, 1_000, 1, 1_000);
+        rebalanced(3_000, "joined");
+
+        assertThat(causes()).containsExactly("unknown");
     }
 
     @Test

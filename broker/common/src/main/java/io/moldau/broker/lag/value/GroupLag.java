@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// and compacted records before that record. The *[offset lag][#offsetLag]* includes them. Neither
 /// counts offsets below the log start offset.
 ///
-/// @param committed the group's committed offset
+/// @param committed the group's committed offset, or [#NO_OFFSET]
 /// @param next the offset of the first unread record, or `end` if there is none
 /// @param end the offset after the last readable record
 /// @param sinceMs the timestamp of the first unread record
@@ -25,6 +25,10 @@ public record GroupLag(
         long end,
         long sinceMs,
         long nowMs) {
+    /// The partition is assigned to a member, which has not committed an offset for it. A client
+    /// can commit -1.
+    public static final long NO_OFFSET = Long.MIN_VALUE;
+
     private static final double MS_PER_SECOND = TimeUnit.SECONDS.toMillis(1);
 
     private static final long UNKNOWN_TIME = Long.MIN_VALUE;
@@ -46,6 +50,10 @@ public record GroupLag(
         long start = status.getStartOffset();
         var partition = new TopicPartition(status.getTopic(), status.getPartition());
         return offsetLag(status.getGroup(), partition, start, start, start + status.getLag(), 0);
+    }
+
+    public boolean hasOffset() {
+        return committed != NO_OFFSET;
     }
 
     public boolean isOffsetLag() {

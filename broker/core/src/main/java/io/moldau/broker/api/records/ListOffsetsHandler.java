@@ -64,6 +64,9 @@ public record ListOffsetsHandler(ReplicaManager replicaManager)
             for (var query : topic.partitions()) {
                 var name = new TopicPartition(topic.name(), query.partitionIndex());
                 occurrences.merge(name, 1, Integer::sum);
+                if (query.timestamp() == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+                    context.connection().onEarliestOffsetLookup();
+                }
             }
         }
         var response = new ListOffsetsResponseData();

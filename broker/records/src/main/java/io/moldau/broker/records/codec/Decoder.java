@@ -2,7 +2,9 @@ package io.moldau.broker.records.codec;
 
 import io.moldau.broker.admin.model.RecordModel.DataFormat;
 import io.moldau.broker.records.registry.RegistryUnavailableException;
+import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.registry.TopicSchemas;
+import io.moldau.broker.records.registry.UnknownSchemaException;
 import io.moldau.broker.records.schema.PayloadCodec;
 import io.moldau.broker.records.schema.Schema;
 import io.moldau.broker.records.value.Bytes;
@@ -58,21 +60,31 @@ public final class Decoder {
 
     private @Nullable DataFormat guessed;
 
+    private final ExpectedFormat expected;
+
     /// @param schemas null if there is no registry
     public Decoder(CodecOptions options, @Nullable TopicSchemas schemas) {
         this.options = options;
         this.schemas = schemas;
+        expected = new ExpectedFormat(options.part(), schemas);
         fixedType = options.hasPrefix() ? null : options.schema().type(options.messageType());
         sample = options.format() == DataFormat.AUTO ? new ArrayList<>() : null;
     }
 
     public boolean needsSample() {
-        return sample != null && offered < SAMPLE_MAX;
+        return options.format() == DataFormat.AUTO && offered < SAMPLE_MAX;
     }
 
     /// Shows the decoder data that it will be asked to decode. It guesses at the first [#decode].
     public void addToSample(@Nullable ByteBuffer bytes, Header[] headers) {
         offered++;
+        if (bytes != null) {
+            expected.addToSample(bytes, schemaHeader(headers) != null);
+        }
+        addToGuess(bytes, headers);
+    }
+
+    private void addToGuess(@Nullable ByteBuffer bytes, Header[] headers) {
         if (sample == null
                 || sample.size() == SAMPLE_MAX
                 || bytes == null
@@ -103,6 +115,48 @@ public final class Decoder {
         }
     }
 
+    /// Tells from a result of [#decode] whether the data is at fault.
+    Decodability check(Decoded decoded, ByteBuffer bytes, Header[] headers) {
+        return switch (decoded) {
+            case Decoded.Value value -> new Decodability.Decodes(value.format());
+            case Decoded.Plain _ -> expected.check(bytes);
+            case Decoded.Failed(var cause, _) ->
+                    cause instanceof SchemaLookupException
+                                    || cause instanceof ValueBudget.Exceeded
+                                    || lacksSchema(bytes, headers)
+                            ? new Decodability.Unknown(cause)
+                            : new Decodability.Fails(cause);
+        };
+    }
+
+    /// Returns true if the data names a schema that its consumers may have, and this decoder has
+    /// not.
+    private boolean lacksSchema(ByteBuffer bytes, Header[] headers) {
+        boolean isGuess = options.format() == DataFormat.AUTO;
+        var header = schemaHeader(headers);
+        var prefix = header == null ? bytes.duplicate() : header;
+        if (options.schema() != null
+                || !(isGuess || options.format().hasSchema())
+                || !WireFormat.hasPrefix(prefix)) {
+            return false;
+        }
+        if (schemas == null || !schemas.hasRegistry()) {
+            return isGuess;
+        }
+        var id = WireFormat.readId(prefix);
+        try {
+            try {
+                var _ = isGuess && header == null ? schemas.ownById(id) : schemas.byId(id);
+                return false;
+            } catch (UnknownSchemaException _) {
+                // The consumers of a topic without a subject may use another registry.
+                return !expected.hasSubject();
+            }
+        } catch (CodecException _) {
+            return true;
+        }
+    }
+
     /// Returns a result of [#decode], or a failure if its value lacks some data of the bytes.
     Decoded lossless(Decoded decoded, ByteBuffer bytes, Header[] headers) {
         if (decoded instanceof Decoded.Value value && value.format() == DataFormat.PROTOBUF) {
@@ -117,9 +171,7 @@ public final class Decoder {
     }
 
     private Decoded detect(ByteBuffer bytes, Header[] headers) {
-        if (sample != null) {
-            addToSample(bytes, headers);
-        }
+        addToGuess(bytes, headers);
         if (sample != null && !sample.isEmpty()) {
             var simple = SimpleFormats.guess(sample);
             guessed = simple == null || sample.stream().allMatch(this::hasSchema) ? null : simple;

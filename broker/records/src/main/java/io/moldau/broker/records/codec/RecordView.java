@@ -35,6 +35,7 @@ public final class RecordView {
     private final Decoders decoders;
     private @Nullable Decoded decodedKey;
     private @Nullable Decoded decodedValue;
+    private @Nullable Decodability decodability;
 
     public RecordView(
             Position position,
@@ -68,6 +69,32 @@ public final class RecordView {
         var decoded = decoded(part);
         var decoder = part == RecordPart.KEY ? decoders.key() : decoders.value();
         return decoded == null ? null : decoder.lossless(decoded, bytes(part), headers);
+    }
+
+    /// Decodes the key and the value. Afterwards, [#decoded] also has the failure of plain data that
+    /// should have had a format.
+    public Decodability check() {
+        if (decodability == null) {
+            decodability = Decodability.of(check(RecordPart.KEY), check(RecordPart.VALUE));
+        }
+        return decodability;
+    }
+
+    private Decodability check(RecordPart part) {
+        var decoded = decoded(part);
+        if (decoded == null) {
+            return Decodability.NO_FORMAT;
+        }
+        var decoder = part == RecordPart.KEY ? decoders.key() : decoders.value();
+        var result = decoder.check(decoded, bytes(part), headers);
+        if (decoded instanceof Decoded.Plain && result instanceof Decodability.Fails(var cause)) {
+            if (part == RecordPart.KEY) {
+                decodedKey = new Decoded.Failed(cause, true);
+            } else {
+                decodedValue = new Decoded.Failed(cause, true);
+            }
+        }
+        return result;
     }
 
     /// Returns null if the part is null.

@@ -198,7 +198,7 @@ final class SchemaDownload {
         return transport
                 .get(path, deadlineNanos)
                 .orElseThrow(() ->
-                        new CodecException(
+                        new UnknownSchemaException(
                                 "The schema registry has no %s.".formatted(description)));
     }
 

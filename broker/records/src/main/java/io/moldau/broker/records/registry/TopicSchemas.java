@@ -243,7 +243,7 @@ public final class TopicSchemas {
     }
 
     private static CodecException unknown(Object id) {
-        return new CodecException(
+        return new UnknownSchemaException(
                 "The schema registry has no schema with the %s %s in a subject."
                         .formatted(id instanceof Integer ? "id" : "GUID", id));
     }
@@ -301,6 +301,13 @@ public final class TopicSchemas {
                         new CodecException(
                                 "The schema registry has no subject %s. Register it, or select another subject or a schema id."
                                         .formatted(quote(subject()))));
+    }
+
+    /// Returns true if the topic has a subject for this part. The cluster knows those of its own
+    /// registry even if no node serves it.
+    public boolean hasSubject() {
+        return known().map(known -> !known.current().isEmpty())
+                .orElseGet(() -> hasRegistry() && latestVersion().isPresent());
     }
 
     /// Returns the format of the latest version of [#subject], or empty if there is none.

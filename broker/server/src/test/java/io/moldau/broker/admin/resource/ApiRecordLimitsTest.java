@@ -52,7 +52,7 @@ class ApiRecordLimitsTest {
     }
 
     private static RecordQuery from(ReadFrom from, int limit) {
-        return new RecordQuery(null, from, null, null, null, null, null, limit, null, null, null);
+        return new RecordQuery(null, from, null, null, null, null, null, limit, null, null, null, false);
     }
 
     private static RecordPage read(String topic, RecordQuery query) {
@@ -77,7 +77,7 @@ class ApiRecordLimitsTest {
                                     first.limit(),
                                     null,
                                     null,
-                                    null));
+                                    null, false));
             records.addAll(page.records());
         }
         return records;

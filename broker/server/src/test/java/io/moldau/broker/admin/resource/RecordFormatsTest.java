@@ -140,7 +140,7 @@ class RecordFormatsTest {
                         null,
                         filter,
                         null,
-                        format);
+                        format, false);
         return api.call(ApiRoutes.RECORDS, new ReadRecordsRequest(topic, query, null, null));
     }
 
