@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record PositionFinder(ReadLimiter limiter, RecordCodecs codecs) {
     private static final int SHOWN_MAX = 5;
     private static final int PARTITIONS_MAX = 100;
-    private static final long SCAN_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
+    private static final long SCAN_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /// Where a group stands in a partition.
     ///

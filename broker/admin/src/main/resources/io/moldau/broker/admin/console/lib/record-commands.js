@@ -33,9 +33,9 @@ export function hasSchema(format) {
  * @param {{live?: boolean, uncommitted?: boolean, format?: string, count?: number | null}} options
  */
 export function consumeCommand(query, { live = false, uncommitted = false, format = "json", count = null }) {
-  const { topic, partition, from, offset, timestampMs, search, searchIn, filter } = query;
+  const { topic, partition, from, offset, timestampMs, search, searchIn, filter, undecodable } = query;
   // The command cannot read backward, so it searches all records.
-  const newest = search || filter ? "beginning" : "-50";
+  const newest = search || filter || undecodable ? "beginning" : "-50";
   const starts = { newest, oldest: "beginning", offset, time: `@${isoTime(timestampMs ?? 0)}` };
   return moldau("consume", [topic], {
     "-p": partition,
@@ -45,6 +45,7 @@ export function consumeCommand(query, { live = false, uncommitted = false, forma
     "--search": search,
     "--search-in": searchIn === "all" ? null : searchIn,
     "--filter": filter,
+    "--undecodable": undecodable,
     "--key-format": query.keyFormat,
     "--value-format": query.valueFormat,
     "-X": uncommitted ? "isolation.level=read_uncommitted" : null,

@@ -1,6 +1,6 @@
 // Reads pages of records: once, as a search that continues by itself, or as a live tail.
 import { useEffect, useRef, useState } from "preact/hooks";
-import { call, toApiError } from "./api.js";
+import { call, isTransient, toApiError } from "./api.js";
 
 const PAGE_RECORDS = 50;
 const TAIL_RECORDS_MAX = 200;
@@ -19,6 +19,7 @@ const SEARCH_BYTES_MAX = 256 << 20;
  * @property {Api.TopicRecord[]} records
  * @property {boolean} running
  * @property {boolean} atEnd
+ * @property {number | null} readAtMs when the first page arrived
  * @property {number} scannedRecords
  * @property {number} scannedBytes
  * @property {string[]} notices
@@ -32,6 +33,7 @@ const INITIAL = {
   records: [],
   running: true,
   atEnd: false,
+  readAtMs: null,
   scannedRecords: 0,
   scannedBytes: 0,
   notices: [],
@@ -74,6 +76,7 @@ export function useRecordReader(query, live, revision) {
       ...old,
       records: merge(old.records),
       atEnd: page.stoppedBy === "end",
+      readAtMs: old.readAtMs ?? Date.now(),
       scannedRecords: old.scannedRecords + page.scannedRecords,
       scannedBytes: old.scannedBytes + page.scannedBytes,
       notices: [...new Set([...old.notices, ...page.notices])].slice(-NOTICES_MAX),
@@ -154,7 +157,7 @@ export function useRecordReader(query, live, revision) {
         await delay(TAIL_PAUSE_MS);
       } catch (thrown) {
         const error = toApiError(thrown);
-        if (signal.aborted || (error.status !== 0 && error.status < 429)) {
+        if (signal.aborted || !isTransient(error)) {
           throw error;
         }
         setState((old) => ({ ...old, error }));

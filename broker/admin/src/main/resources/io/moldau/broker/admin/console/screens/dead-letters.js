@@ -5,6 +5,7 @@ import { call, refreshAll } from "../lib/api.js";
 import { div, p, span, strong } from "../lib/dom.js";
 import { count, plural } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
+import { permitted } from "../lib/permissions.js";
 import { moldau } from "../lib/shell.js";
 import { checkbox } from "../ui/fields.js";
 import { ActionDialog, openDialog, toast } from "../ui/overlays.js";
@@ -114,8 +115,7 @@ function columns(topic, topicId) {
     {
       label: "Actions",
       style: "row-actions",
-      cell: (record) =>
-        action("Resend", () => openDialog(ResendDialog, { topic, topicId, record }), { style: "small" }),
+      cell: (record) => permitted("POST /topics/{topic}/resend", { topic }, action("Resend", () => openDialog(ResendDialog, { topic, topicId, record }), { style: "small" })),
     },
   ];
 }
@@ -160,14 +160,10 @@ export function DeadLetters({ group: { summary } }) {
       topic !== null &&
       div(
         "toolbar",
-        action(
-          "Redrive",
-          () => openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }),
-          {
-            icon: "send",
-            disabled: data.pendingOffsets === "0",
-          },
-        ),
+        permitted("POST /groups/{group}/redrive", { group, topic }, action("Redrive", () => openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }), {
+          icon: "send",
+          disabled: data.pendingOffsets === "0",
+        })),
         span(null, `Up to ${count(data.pendingOffsets)} new in `, topicLink(topic)),
         checkbox("Also those that a redrive has handled", all, (checked) => {
           setAll(checked);

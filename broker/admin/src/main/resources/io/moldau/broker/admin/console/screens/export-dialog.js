@@ -9,6 +9,7 @@ import { exportRecords } from "../lib/record-export.js";
 import { quote } from "../lib/shell.js";
 import { checkbox, optionalNumber, selectField, textField } from "../ui/fields.js";
 import { ActionDialog, toast } from "../ui/overlays.js";
+import { mono } from "../ui/text.js";
 
 const DOWNLOAD_START_MS = 60_000;
 
@@ -65,10 +66,13 @@ export function ExportDialog({ query: shown }) {
     },
     p(
       null,
-      `The file has the records of the selected partitions that match the search and the filter, from ${
+      `The file has the records of ${query.partition === null ? "all partitions" : `partition ${query.partition}`}, from ${
         query.from === "oldest" ? "the oldest" : "the selected position"
       } to the current end. The browser holds it until it is complete; for several gigabytes, use the command.`,
     ),
+    query.search && p(null, "Only those that contain ", mono(query.search)),
+    query.filter && p(null, "Only those that match ", mono(query.filter)),
+    query.undecodable && p(null, "Only those that do not decode"),
     div(
       "field-row",
       selectField("Format", bind("format"), [

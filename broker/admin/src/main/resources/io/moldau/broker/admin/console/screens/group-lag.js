@@ -8,9 +8,13 @@ import { Chart } from "../ui/chart.js";
 import { badge, emptyState, errorNotice, notice } from "../ui/parts.js";
 import { dataTable, serverList } from "../ui/table.js";
 import { ago, escaped, mono, muted, text, topicLink } from "../ui/text.js";
+import { Positions } from "./group-positions.js";
 import { lagCell, lagTime } from "./groups.js";
 
 const SAMPLE_INTERVAL_MS = 10_000;
+
+/** The causes with which a record may block the group. */
+const STANDING_CAUSES = ["stuck_member", "rebalances", "no_member", "unknown"];
 
 /** @param {Api.LagFinding} finding */
 function findingEntry({ cause, problem, title, message, advice }) {
@@ -118,19 +122,29 @@ const NAME_COLUMNS = [
   { label: "Partition", style: "number", cell: (each) => each.partition },
 ];
 
+/** @type {import("../ui/table.js").Column<Api.PartitionLag>[]} */
+const UNCOMMITTED_COLUMNS = [
+  { label: "Time lag", style: "number", cell: (each) => lagTime(each.lagSeconds) },
+  { label: "Lag", style: "number", cell: (each) => count(each.lagRecords) },
+];
+
 /** @param {{group: Api.GroupDetail}} props */
 export function Lag({ group: { summary } }) {
-  const { data, error } = useApi("GET /groups/{group}/lag", { group: summary.id });
+  const { data, error, stale } = useApi("GET /groups/{group}/lag", { group: summary.id });
+  const standing = data?.partitions.filter((each) => STANDING_CAUSES.includes(each.cause ?? "")) ?? [];
+  // A record that was shown is loaded again as soon as the group has moved.
+  const positionsKey = standing.filter((each) => each.cause !== "unknown").map((each) => `${each.topic}/${each.partition}@${each.offset}`).sort().join();
   const columns = explainedColumns(new Map(data?.partitions.map((each) => [`${each.topic}/${each.partition}`, each])));
-  const uncommitted = data?.partitions.filter((each) => each.offset === null && each.cause !== null) ?? [];
+  const uncommitted = data?.partitions.filter((each) => each.offset === null && (each.cause !== null || Number(each.lagRecords) > 0)) ?? [];
   return h(
     Fragment,
     null,
     errorNotice(error),
-    data && ul({ class: "problems", "aria-label": "Verdict" }, data.findings.map(findingEntry)),
+    data && !stale && ul({ class: "problems", "aria-label": "Verdict" }, data.findings.map(findingEntry)),
+    standing.length > 0 && !stale && summary.type !== "share" && h(Positions, { key: positionsKey, group: summary.id }),
     data && data.samples.length > 0 && lagChart(data.samples),
     uncommitted.length > 0 &&
-      div("card list", dataTable("Partitions without an offset", [...NAME_COLUMNS, ...columns], uncommitted)),
+      div("card list", dataTable("Partitions without an offset", [...NAME_COLUMNS, ...columns, ...UNCOMMITTED_COLUMNS], uncommitted)),
     h(Offsets, { summary, columns }),
   );
 }

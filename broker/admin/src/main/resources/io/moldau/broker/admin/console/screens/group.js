@@ -2,6 +2,7 @@ import { Fragment, h } from "preact";
 import { div, li, ol, p, span, strong } from "../lib/dom.js";
 import { compact, count, duration, localTime, plural, words } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
+import { permitted, usePermissions } from "../lib/permissions.js";
 import { href } from "../lib/router.js";
 import { moldau } from "../lib/shell.js";
 import { Chart } from "../ui/chart.js";
@@ -158,10 +159,10 @@ function History({ group }) {
       label: "Actions",
       style: "row-actions",
       cell: (row) =>
-        action("Reset to here", () => openDialog(ResetOffsetsDialog, { group, historyMs: row.atMs }), {
+        permitted("POST /groups/{group}/offset-reset", { group: id }, action("Reset to here", () => openDialog(ResetOffsetsDialog, { group, historyMs: row.atMs }), {
           icon: "undo",
           style: "small",
-        }),
+        })),
     },
   ];
   const none = emptyState(
@@ -200,10 +201,11 @@ const TAB_LABELS = { history: "Offset history", "dead-letters": "Dead letters" }
 /**
  * @param {Api.GroupDetail} group
  * @param {string} tab
+ * @param {import("../lib/permissions.js").May} may
  */
-function content(group, tab) {
+function content(group, tab, may) {
   const { summary } = group;
-  const keys = Object.keys(TABS).filter((key) => key !== (summary.type === "share" ? "history" : "dead-letters"));
+  const keys = Object.keys(TABS).filter((key) => key !== (summary.type === "share" ? "history" : "dead-letters")).filter((key) => key !== "dead-letters" || may("GET /groups/{group}/dead-letters"));
   return [
     group.expiringOffsets > 0 &&
       notice(
@@ -227,6 +229,7 @@ function content(group, tab) {
 /** @param {{group: string, tab: string}} props */
 export function GroupScreen({ group: id, tab }) {
   const { data: group, error } = useApi("GET /groups/{group}", { group: id }, 3000);
+  const may = usePermissions({ group: id });
   const detail =
     group &&
     div(
@@ -241,10 +244,10 @@ export function GroupScreen({ group: id, tab }) {
     h(
       PageHeader,
       { title: id, parent: ["Groups", href("groups")], detail },
-      group && action("Reset offsets", () => openDialog(ResetOffsetsDialog, { group }), { icon: "undo" }),
-      group && action("Delete", () => openDialog(DeleteGroupDialog, { group }), { icon: "trash", style: "danger" }),
+      group && may("POST /groups/{group}/offset-reset") && action("Reset offsets", () => openDialog(ResetOffsetsDialog, { group }), { icon: "undo" }),
+      group && may("DELETE /groups/{group}") && action("Delete", () => openDialog(DeleteGroupDialog, { group }), { icon: "trash", style: "danger" }),
     ),
     errorNotice(error),
-    group ? content(group, tab) : !error && placeholder(),
+    group && may.isKnown ? content(group, tab, may) : !error && placeholder(),
   );
 }

@@ -5,6 +5,7 @@ import { call, toApiError } from "../lib/api.js";
 import { bdi, button, dd, div, dl, dt, li, pre, span, strong } from "../lib/dom.js";
 import { bytes, count, isoTime, localTime } from "../lib/format.js";
 import { bytesOf, hex, hexDump, isJson, jsonTokens, textOf } from "../lib/payload.js";
+import { permitted } from "../lib/permissions.js";
 import { FORMATS, hasSchema } from "../lib/record-commands.js";
 import { segmented } from "../ui/fields.js";
 import { openDialog } from "../ui/overlays.js";
@@ -128,7 +129,7 @@ function Payload({ name, data }) {
 /** @param {RecordProps} props */
 function RecordDetail({ topic, topicId, record: listed, formats, onProduced }) {
   const [loaded, setRecord] = useState(/** @type {Api.TopicRecord | null} */ (null));
-  const record = loaded ?? listed;
+  const record = loaded ? { ...loaded, transaction: listed.transaction } : listed;
   const [error, setError] = useState(/** @type {import("../lib/api.js").ApiError | null} */ (null));
   const { partition, offset } = record;
   const isTruncated = [record.key, record.value, ...record.headers.map((header) => header.value)].some(
@@ -176,17 +177,17 @@ function RecordDetail({ topic, topicId, record: listed, formats, onProduced }) {
       ),
       div(
         "badges",
-        action("Resend", () => openDialog(ResendDialog, { topic, topicId, record, onProduced }), {
+        permitted("POST /topics/{topic}/resend", { topic }, action("Resend", () => openDialog(ResendDialog, { topic, topicId, record, onProduced }), {
           icon: "send",
           style: "small",
-        }),
-        action("Edit a copy", () => openDialog(ProduceDialog, { topic, topicId, record, onProduced }), {
+        })),
+        permitted("POST /topics/{topic}/records", { topic }, action("Edit a copy", () => openDialog(ProduceDialog, { topic, topicId, record, onProduced }), {
           icon: "edit",
           style: "small",
           disabled: isTruncated,
-        }),
+        })),
         isTruncated &&
-          record === listed &&
+          loaded === null &&
           action(`Load up to ${bytes(FULL_BYTES)}`, loadMore, { icon: "download", style: "small" }),
       ),
       errorNotice(error),

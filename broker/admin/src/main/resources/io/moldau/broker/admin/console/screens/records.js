@@ -4,15 +4,18 @@ import { call } from "../lib/api.js";
 import { a, button, div, form, input, p, span, ul } from "../lib/dom.js";
 import { bytes, compact, count, isoTime, localTime, plural } from "../lib/format.js";
 import { useApi, useDebounced, useFields } from "../lib/hooks.js";
+import { permitted, usePermissions } from "../lib/permissions.js";
+import { useCurrentRecords } from "../lib/record-checks.js";
 import { consumeCommand, FORMATS } from "../lib/record-commands.js";
 import { idOf, useRecordReader } from "../lib/record-reader.js";
 import { currentParameters, href, replaceParameters, useNavigationCount } from "../lib/router.js";
-import { filterSelect, optionalNumber, searchBox, segmented } from "../ui/fields.js";
+import { checkbox, filterSelect, optionalNumber, searchBox, segmented } from "../ui/fields.js";
 import { openDialog } from "../ui/overlays.js";
 import { action, commandLine, emptyState, errorNotice, notice, PageHeader, placeholder } from "../ui/parts.js";
 import { serverList } from "../ui/table.js";
 import { escaped, text } from "../ui/text.js";
 import { ExportDialog } from "./export-dialog.js";
+import { topicError } from "./missing-topic.js";
 import { ProduceDialog } from "./produce-dialog.js";
 import { RecordRow } from "./record-row.js";
 
@@ -45,6 +48,7 @@ const DEFAULTS = {
   search: "",
   scope: "all",
   filter: "",
+  undecodable: "",
   keyFormat: "auto",
   valueFormat: "auto",
   open: "",
@@ -70,9 +74,63 @@ function storeInLocation(fields) {
   replaceParameters(Object.fromEntries(names.map((name) => [name, all[name] === DEFAULTS[name] ? "" : all[name]])));
 }
 
-/** @param {ReturnType<typeof useRecordReader>} reader */
-function warnings({ notices, unmatched, hasSkipped, records }) {
+/**
+ * @param {string} topic
+ * @param {typeof DEFAULTS} fields
+ * @returns {Query}
+ */
+function queryOf(topic, fields) {
+  const from = /** @type {NonNullable<Query["from"]>} */ (fields.start === "live" ? "newest" : fields.start);
+  /** @param {string} format */
+  const selected = (format) => (format === "auto" ? null : /** @type {Api.DecodedData["format"]} */ (format));
+  return {
+    topic,
+    partition: optionalNumber(fields.partition),
+    from,
+    offset: from === "offset" ? fields.offset.replaceAll(/[,\s]/g, "") || "0" : null,
+    timestampMs: from === "time" ? Date.parse(fields.time) || 0 : null,
+    search: fields.search || null,
+    searchIn: fields.search ? /** @type {NonNullable<Query["searchIn"]>} */ (fields.scope) : null,
+    filter: fields.filter.trim() || null,
+    ...(fields.undecodable ? { undecodable: true } : {}),
+    keyFormat: selected(fields.keyFormat),
+    valueFormat: selected(fields.valueFormat),
+  };
+}
+
+/**
+ * Says that there is no record only if all of them have been examined.
+ * @param {ReturnType<typeof useRecordReader>} reader
+ * @param {boolean} live
+ * @param {boolean} isSearch
+ */
+function withoutRecords({ records, running, atEnd, notices, unmatched }, live, isSearch) {
+  if (records.length > 0) {
+    return emptyState("The listed records have been deleted");
+  }
+  if (live) {
+    return emptyState(running ? `Waiting for ${isSearch ? "matching " : ""}records` : "Paused");
+  }
+  if (!atEnd) {
+    return isSearch
+      ? emptyState("The search stopped before the end", p(null, "The remaining records may match."))
+      : emptyState("No records have been read yet");
+  }
+  if (notices.length > 0 || unmatched.undecided > 0) {
+    return emptyState(`Some records could not be ${isSearch ? "searched" : "read"}`, p(null, isSearch ? "The others do not match." : "There are no others."));
+  }
+  return isSearch
+    ? emptyState("No record matches the search")
+    : emptyState("No records here", p(null, "Produce a record, or select another position."));
+}
+
+/**
+ * @param {ReturnType<typeof useRecordReader>} reader
+ * @param {number} deleted
+ */
+function warnings({ notices, unmatched, hasSkipped, records }, deleted) {
   const messages = [
+    deleted > 0 && `This list no longer has ${plural(deleted, "record")} that the topic has deleted.`,
     ...notices,
     unmatched.undecided > 0 &&
       `${plural(unmatched.undecided, "record")} could not be compared. ${unmatched.undecidedReason}`,
@@ -114,14 +172,16 @@ function useLinkedRecord({ topic, keyFormat = null, valueFormat = null }, id) {
  * @param {ReturnType<typeof useRecordReader>} reader
  * @param {boolean} live
  * @param {boolean} isSearch
+ * @param {number} listed
  */
-function progress(reader, live, isSearch) {
+function progress(reader, live, isSearch, listed) {
   const scanned = isSearch
     ? ` · searched ${plural(reader.scannedRecords, "record")}, ${bytes(reader.scannedBytes)}`
     : "";
   const status = span(
     null,
-    plural(reader.records.length, "record") + scanned + (reader.atEnd && !live && !reader.running ? " · no more" : ""),
+    plural(listed, "record") + scanned + (reader.atEnd && !live && !reader.running ? " · no more" : ""),
+    !live && reader.readAtMs !== null && ` · read at ${localTime(reader.readAtMs).slice(11, 19)}`,
   );
   if (reader.running) {
     return [
@@ -140,7 +200,7 @@ function progress(reader, live, isSearch) {
 
 /** @param {{topic: Api.TopicSummary}} props */
 export function RecordBrowser({ topic }) {
-  return h(RecordList, { topic, key: useNavigationCount() });
+  return h(RecordList, { topic, key: `${topic.id} ${useNavigationCount()}` });
 }
 
 /** @param {{topic: Api.TopicSummary}} props */
@@ -152,31 +212,21 @@ function RecordList({ topic }) {
   const search = useDebounced(fields.search, 400);
   const offset = useDebounced(fields.offset, 400);
   const live = fields.start === "live";
-  const from = /** @type {NonNullable<Query["from"]>} */ (live ? "newest" : fields.start);
-  /** @param {string} format */
-  const selected = (format) => (format === "auto" ? null : /** @type {Api.DecodedData["format"]} */ (format));
-  const formats = { keyFormat: selected(fields.keyFormat), valueFormat: selected(fields.valueFormat) };
-  /** @type {Query} */
-  const query = {
-    topic: topic.name,
-    partition: optionalNumber(fields.partition),
-    from,
-    offset: from === "offset" ? offset.replaceAll(/[,\s]/g, "") || "0" : null,
-    timestampMs: from === "time" ? Date.parse(fields.time) || 0 : null,
-    search: search || null,
-    searchIn: search ? /** @type {NonNullable<Query["searchIn"]>} */ (fields.scope) : null,
-    filter: filter.trim() || null,
-    ...formats,
-  };
-  const isSearch = Boolean(query.search || query.filter);
   const stored = { ...fields, search, offset, filter };
+  const query = queryOf(topic.name, stored);
+  const formats = { keyFormat: query.keyFormat ?? null, valueFormat: query.valueFormat ?? null };
+  const { from } = query;
+  const isSearch = Boolean(query.search || query.filter || query.undecodable);
   useEffect(() => storeInLocation(stored), [JSON.stringify(stored)]);
   const reader = useRecordReader(query, live, revision);
   const reload = () => setRevision((old) => old + 1);
   const onProduced = () => !live && reload();
-  const linked = useLinkedRecord(query, initial.open);
+  const loaded = useLinkedRecord(query, initial.open);
+  const current = useCurrentRecords(topic, loaded ? [loaded, ...reader.records] : reader.records);
+  const linked = loaded && current(loaded);
+  const records = reader.records.flatMap((record) => current(record) ?? []);
   const isLinkedOpen = fields.open !== "" && fields.open === initial.open;
-  const isListed = reader.records.some((record) => idOf(record) === fields.open);
+  const isListed = records.some((record) => idOf(record) === fields.open);
   /** @param {Api.TopicRecord} record */
   const row = (record) => {
     const open = idOf(record) === fields.open;
@@ -212,12 +262,6 @@ function RecordList({ topic }) {
     { length: topic.partitions },
     (_, i) => /** @type {const} */ ([String(i), `Partition ${i}`]),
   );
-  const nothing = isSearch
-    ? emptyState("No record matches the search")
-    : emptyState(
-        live ? "Waiting for records" : "No records here",
-        p(null, "Produce a record, or select another position."),
-      );
   return div(
     { class: "card list", "aria-busy": reader.running && !live, style: { "--offset-characters": offsetCharacters } },
     form(
@@ -238,13 +282,14 @@ function RecordList({ topic }) {
       div(
         "actions",
         button({ type: "submit", class: "button" }, "Refresh"),
-        action("Export", () => openDialog(ExportDialog, { query }), {
+        // The list follows the text fields after a delay, and the export must not.
+        action("Export", () => openDialog(ExportDialog, { query: queryOf(topic.name, fields) }), {
           icon: "download",
         }),
-        action("Produce", () => openDialog(ProduceDialog, { topic: topic.name, topicId: topic.id, onProduced }), {
+        permitted("POST /topics/{topic}/records", { topic: topic.name }, action("Produce", () => openDialog(ProduceDialog, { topic: topic.name, topicId: topic.id, onProduced }), {
           icon: "send",
           style: "primary",
-        }),
+        })),
       ),
       div(
         "toolbar-row",
@@ -259,35 +304,43 @@ function RecordList({ topic }) {
           onChange: () => setFilter(fields.filter),
           ...position("filter"),
         }),
+        checkbox("Does not decode", fields.undecodable !== "", (checked) => bind("undecodable").onValue(checked ? "true" : "")),
         formatSelect("keyFormat", "Key"),
         formatSelect("valueFormat", "Value"),
       ),
     ),
     errorNotice(reader.error),
-    warnings(reader),
+    warnings(reader, reader.records.length - records.length),
     isLinkedOpen &&
       linked === null &&
       !isListed &&
       notice("warning", `The linked record ${fields.open} cannot be read. It may have been deleted.`),
     isLinkedOpen && linked && !isListed && ul({ class: "records", "aria-label": "Linked record" }, row(linked)),
-    live && div("progress", progress(reader, live, isSearch)),
-    reader.records.length > 0
+    live && div("progress", progress(reader, live, isSearch, records.length)),
+    records.length > 0
       ? [
           div(
             { class: "record-columns", "aria-hidden": "true" },
             ["Partition", "Offset", "Time", "Key", "Value"].map((label) => span(null, label)),
           ),
-          ul({ class: "records", "aria-label": "Records" }, reader.records.map(row)),
+          ul({ class: "records", "aria-label": "Records" }, records.map(row)),
         ]
-      : !reader.error && (reader.running && !live ? placeholder() : nothing),
-    !live && div("progress", progress(reader, live, isSearch)),
+      : !reader.error && (reader.running && !live ? placeholder() : withoutRecords(reader, live, isSearch)),
+    !live && div("progress", progress(reader, live, isSearch, records.length)),
     commandLine(
       consumeCommand(query, {
         live,
-        uncommitted: reader.records.some(({ transaction }) => transaction === "aborted" || transaction === "pending"),
+        uncommitted: records.some(({ transaction }) => transaction === "aborted" || transaction === "pending"),
       }),
     ),
   );
+}
+
+/** @param {{name: string}} props */
+function TopicChoice({ name }) {
+  return usePermissions({ topic: name })("GET /topics/{topic}/records")
+    ? a({ class: "name", href: href("records", name) }, text(name))
+    : span("name", text(name));
 }
 
 function topicChoice() {
@@ -300,7 +353,7 @@ function topicChoice() {
         label: "Topic",
         sort: "name",
         style: "wide",
-        cell: ({ name }) => a({ class: "name", href: href("records", name) }, text(name)),
+        cell: ({ name }) => h(TopicChoice, { name }),
       },
       { label: "Partitions", sort: "partitions", style: "number optional", cell: (topic) => count(topic.partitions) },
       {
@@ -334,7 +387,7 @@ export function RecordsScreen({ topic }) {
       { title: topic, parent: ["Records", href("records")] },
       a({ class: "button", href: href("topics", topic) }, "Topic details"),
     ),
-    errorNotice(error),
+    topicError(topic, error),
     data ? h(RecordBrowser, { topic: data }) : !error && placeholder(),
   );
 }
