@@ -154,11 +154,11 @@ declare namespace Api {
       response: StoreRequestsPage;
     };
     "GET /topics/{topic}/records": {
-      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; waitMs?: number | null; truncateBytes?: number | null; };
+      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; undecodable?: boolean; waitMs?: number | null; truncateBytes?: number | null; };
       response: RecordPage;
     };
     "GET /topics/{topic}/export": {
-      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; format?: "json" | "jsonl" | "csv" | null; until?: string | null; committedOnly?: boolean; };
+      request: { topic: string; partition?: number | null; from?: "newest" | "oldest" | "offset" | "time" | null; offset?: string | null; timestampMs?: number | null; cursor?: string | null; search?: string | null; searchIn?: "all" | "key" | "value" | "headers" | null; limit?: number | null; filter?: string | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; undecodable?: boolean; format?: "json" | "jsonl" | "csv" | null; until?: string | null; committedOnly?: boolean; };
       response: never;
     };
     "GET /topics/{topic}/strays": {
@@ -208,6 +208,10 @@ declare namespace Api {
     "GET /groups/{group}/lag": {
       request: { group: string; };
       response: LagExplanation;
+    };
+    "GET /groups/{group}/positions": {
+      request: { group: string; topic?: string | null; partition?: number | null; keyFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; valueFormat?: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema" | null; };
+      response: GroupPositions;
     };
     "GET /groups/{group}/rebalances": {
       request: { group: string; search?: string | null; sort?: string | null; descending?: boolean; skip?: number | null; limit?: number | null; };
@@ -353,6 +357,11 @@ declare namespace Api {
     items: Array<BrokerSetting>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
+  }
+  interface CheckedRecord {
+    record: TopicRecord;
+    decoding: "decodes" | "no_format" | "fails" | "unknown";
+    message: string;
   }
   interface Client {
     node: number;
@@ -514,6 +523,22 @@ declare namespace Api {
     items: Array<GroupOffset>;
     total: number;
     unavailableNodes: Array<UnavailableNode>;
+  }
+  interface GroupPosition {
+    topic: string;
+    partition: number;
+    offset: string | null;
+    next: CheckedRecord | null;
+    undecodable: CheckedRecord | null;
+    message: string;
+    advice: string;
+    saveCommand: string | null;
+    skipCommand: string | null;
+  }
+  interface GroupPositions {
+    group: string;
+    positions: Array<GroupPosition>;
+    otherPartitions: number;
   }
   interface GroupSummary {
     id: string;

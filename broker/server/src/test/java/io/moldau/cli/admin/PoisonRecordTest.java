@@ -288,7 +288,7 @@ class PoisonRecordTest {
         assertThat(moldau("groups explain valid").assertSuccess())
                 .contains("It decodes as json.", "value   {\"id\":1}", "may be at a later record")
                 .contains("moldau groups skip valid --topic valid:0 --offset 1 --execute");
-        assertThat(moldau("groups explain valid -t valid:0 --value-format int64").assertSuccess())
+        assertThat(moldau("groups explain valid -t valid:0 --value-format int32").assertSuccess())
                 .contains("It does not decode.", "the format may have changed");
     }
 

@@ -115,7 +115,12 @@ function columns(topic, topicId) {
     {
       label: "Actions",
       style: "row-actions",
-      cell: (record) => permitted("POST /topics/{topic}/resend", { topic }, action("Resend", () => openDialog(ResendDialog, { topic, topicId, record }), { style: "small" })),
+      cell: (record) =>
+        permitted(
+          "POST /topics/{topic}/resend",
+          { topic },
+          action("Resend", () => openDialog(ResendDialog, { topic, topicId, record }), { style: "small" }),
+        ),
     },
   ];
 }
@@ -160,10 +165,14 @@ export function DeadLetters({ group: { summary } }) {
       topic !== null &&
       div(
         "toolbar",
-        permitted("POST /groups/{group}/redrive", { group, topic }, action("Redrive", () => openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }), {
-          icon: "send",
-          disabled: data.pendingOffsets === "0",
-        })),
+        permitted(
+          "POST /groups/{group}/redrive",
+          { group, topic },
+          action("Redrive", () => openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }), {
+            icon: "send",
+            disabled: data.pendingOffsets === "0",
+          }),
+        ),
         span(null, `Up to ${count(data.pendingOffsets)} new in `, topicLink(topic)),
         checkbox("Also those that a redrive has handled", all, (checked) => {
           setAll(checked);

@@ -133,9 +133,15 @@ export function Lag({ group: { summary } }) {
   const { data, error, stale } = useApi("GET /groups/{group}/lag", { group: summary.id });
   const standing = data?.partitions.filter((each) => STANDING_CAUSES.includes(each.cause ?? "")) ?? [];
   // A record that was shown is loaded again as soon as the group has moved.
-  const positionsKey = standing.filter((each) => each.cause !== "unknown").map((each) => `${each.topic}/${each.partition}@${each.offset}`).sort().join();
+  const positionsKey = standing
+    .filter((each) => each.cause !== "unknown")
+    .map((each) => `${each.topic}/${each.partition}@${each.offset}`)
+    .sort()
+    .join();
   const columns = explainedColumns(new Map(data?.partitions.map((each) => [`${each.topic}/${each.partition}`, each])));
-  const uncommitted = data?.partitions.filter((each) => each.offset === null && (each.cause !== null || Number(each.lagRecords) > 0)) ?? [];
+  const uncommitted =
+    data?.partitions.filter((each) => each.offset === null && (each.cause !== null || Number(each.lagRecords) > 0)) ??
+    [];
   return h(
     Fragment,
     null,
@@ -144,7 +150,10 @@ export function Lag({ group: { summary } }) {
     standing.length > 0 && !stale && summary.type !== "share" && h(Positions, { key: positionsKey, group: summary.id }),
     data && data.samples.length > 0 && lagChart(data.samples),
     uncommitted.length > 0 &&
-      div("card list", dataTable("Partitions without an offset", [...NAME_COLUMNS, ...columns, ...UNCOMMITTED_COLUMNS], uncommitted)),
+      div(
+        "card list",
+        dataTable("Partitions without an offset", [...NAME_COLUMNS, ...columns, ...UNCOMMITTED_COLUMNS], uncommitted),
+      ),
     h(Offsets, { summary, columns }),
   );
 }

@@ -51,7 +51,9 @@ function positionCard(group, { topic, partition, next, undecodable, message, adv
       div(
         "card position",
         p(null, escaped(message)),
-        [next, undecodable].map((checked) => checked && h(CheckedRecord, { key: checked.record.offset, topic, checked })),
+        [next, undecodable].map(
+          (checked) => checked && h(CheckedRecord, { key: checked.record.offset, topic, checked }),
+        ),
         saveCommand !== null &&
           skipCommand !== null &&
           permitted(

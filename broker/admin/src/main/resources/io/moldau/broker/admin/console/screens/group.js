@@ -159,10 +159,14 @@ function History({ group }) {
       label: "Actions",
       style: "row-actions",
       cell: (row) =>
-        permitted("POST /groups/{group}/offset-reset", { group: id }, action("Reset to here", () => openDialog(ResetOffsetsDialog, { group, historyMs: row.atMs }), {
-          icon: "undo",
-          style: "small",
-        })),
+        permitted(
+          "POST /groups/{group}/offset-reset",
+          { group: id },
+          action("Reset to here", () => openDialog(ResetOffsetsDialog, { group, historyMs: row.atMs }), {
+            icon: "undo",
+            style: "small",
+          }),
+        ),
     },
   ];
   const none = emptyState(
@@ -205,7 +209,9 @@ const TAB_LABELS = { history: "Offset history", "dead-letters": "Dead letters" }
  */
 function content(group, tab, may) {
   const { summary } = group;
-  const keys = Object.keys(TABS).filter((key) => key !== (summary.type === "share" ? "history" : "dead-letters")).filter((key) => key !== "dead-letters" || may("GET /groups/{group}/dead-letters"));
+  const keys = Object.keys(TABS)
+    .filter((key) => key !== (summary.type === "share" ? "history" : "dead-letters"))
+    .filter((key) => key !== "dead-letters" || may("GET /groups/{group}/dead-letters"));
   return [
     group.expiringOffsets > 0 &&
       notice(
@@ -244,8 +250,12 @@ export function GroupScreen({ group: id, tab }) {
     h(
       PageHeader,
       { title: id, parent: ["Groups", href("groups")], detail },
-      group && may("POST /groups/{group}/offset-reset") && action("Reset offsets", () => openDialog(ResetOffsetsDialog, { group }), { icon: "undo" }),
-      group && may("DELETE /groups/{group}") && action("Delete", () => openDialog(DeleteGroupDialog, { group }), { icon: "trash", style: "danger" }),
+      group &&
+        may("POST /groups/{group}/offset-reset") &&
+        action("Reset offsets", () => openDialog(ResetOffsetsDialog, { group }), { icon: "undo" }),
+      group &&
+        may("DELETE /groups/{group}") &&
+        action("Delete", () => openDialog(DeleteGroupDialog, { group }), { icon: "trash", style: "danger" }),
     ),
     errorNotice(error),
     group && may.isKnown ? content(group, tab, may) : !error && placeholder(),

@@ -177,15 +177,23 @@ function RecordDetail({ topic, topicId, record: listed, formats, onProduced }) {
       ),
       div(
         "badges",
-        permitted("POST /topics/{topic}/resend", { topic }, action("Resend", () => openDialog(ResendDialog, { topic, topicId, record, onProduced }), {
-          icon: "send",
-          style: "small",
-        })),
-        permitted("POST /topics/{topic}/records", { topic }, action("Edit a copy", () => openDialog(ProduceDialog, { topic, topicId, record, onProduced }), {
-          icon: "edit",
-          style: "small",
-          disabled: isTruncated,
-        })),
+        permitted(
+          "POST /topics/{topic}/resend",
+          { topic },
+          action("Resend", () => openDialog(ResendDialog, { topic, topicId, record, onProduced }), {
+            icon: "send",
+            style: "small",
+          }),
+        ),
+        permitted(
+          "POST /topics/{topic}/records",
+          { topic },
+          action("Edit a copy", () => openDialog(ProduceDialog, { topic, topicId, record, onProduced }), {
+            icon: "edit",
+            style: "small",
+            disabled: isTruncated,
+          }),
+        ),
         isTruncated &&
           loaded === null &&
           action(`Load up to ${bytes(FULL_BYTES)}`, loadMore, { icon: "download", style: "small" }),

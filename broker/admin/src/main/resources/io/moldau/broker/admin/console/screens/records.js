@@ -117,7 +117,10 @@ function withoutRecords({ records, running, atEnd, notices, unmatched }, live, i
       : emptyState("No records have been read yet");
   }
   if (notices.length > 0 || unmatched.undecided > 0) {
-    return emptyState(`Some records could not be ${isSearch ? "searched" : "read"}`, p(null, isSearch ? "The others do not match." : "There are no others."));
+    return emptyState(
+      `Some records could not be ${isSearch ? "searched" : "read"}`,
+      p(null, isSearch ? "The others do not match." : "There are no others."),
+    );
   }
   return isSearch
     ? emptyState("No record matches the search")
@@ -286,10 +289,14 @@ function RecordList({ topic }) {
         action("Export", () => openDialog(ExportDialog, { query: queryOf(topic.name, fields) }), {
           icon: "download",
         }),
-        permitted("POST /topics/{topic}/records", { topic: topic.name }, action("Produce", () => openDialog(ProduceDialog, { topic: topic.name, topicId: topic.id, onProduced }), {
-          icon: "send",
-          style: "primary",
-        })),
+        permitted(
+          "POST /topics/{topic}/records",
+          { topic: topic.name },
+          action("Produce", () => openDialog(ProduceDialog, { topic: topic.name, topicId: topic.id, onProduced }), {
+            icon: "send",
+            style: "primary",
+          }),
+        ),
       ),
       div(
         "toolbar-row",
@@ -304,7 +311,9 @@ function RecordList({ topic }) {
           onChange: () => setFilter(fields.filter),
           ...position("filter"),
         }),
-        checkbox("Does not decode", fields.undecodable !== "", (checked) => bind("undecodable").onValue(checked ? "true" : "")),
+        checkbox("Does not decode", fields.undecodable !== "", (checked) =>
+          bind("undecodable").onValue(checked ? "true" : ""),
+        ),
         formatSelect("keyFormat", "Key"),
         formatSelect("valueFormat", "Value"),
       ),
