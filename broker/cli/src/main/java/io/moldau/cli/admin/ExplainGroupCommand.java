@@ -72,7 +72,8 @@ final class ExplainGroupCommand extends DiagnosticsCommand {
     @Option(
             names = "--value-format",
             paramLabel = "FORMAT",
-            description = "the format that the values must have, as in consume (default: the topic's)")
+            description =
+                    "the format that the values must have, as in consume (default: the topic's)")
     private DataFormat valueFormat;
 
     @Option(names = "--key-format", paramLabel = "FORMAT", description = "the same for keys")

@@ -57,7 +57,9 @@ record LagReport(LagExplanation lag) {
                     .println(
                             session.red(verdict.title() + ".")
                                     + " Run 'moldau groups explain %s'."
-                                            .formatted(SuggestedCommands.operand(lag.group(), "GROUP")));
+                                            .formatted(
+                                                    SuggestedCommands.operand(
+                                                            lag.group(), "GROUP")));
         }
     }
 

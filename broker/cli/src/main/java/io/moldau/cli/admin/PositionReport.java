@@ -77,7 +77,9 @@ record PositionReport(CliSession session) {
             out.println("    header  %s=%s".formatted(shorten(header.key()), text(header.value())));
         }
         if (record.headers().size() > SHOWN_HEADERS) {
-            out.println("    and " + Words.count(record.headers().size() - SHOWN_HEADERS, "more header"));
+            out.println(
+                    "    and "
+                            + Words.count(record.headers().size() - SHOWN_HEADERS, "more header"));
         }
     }
 

@@ -82,7 +82,8 @@ final class SkipRecordsCommand extends AdminCommand {
         var committed = current.offsets().get(partition);
         if (committed != null && committed > last) {
             report(partition, committed, committed);
-            printNotice("The group is already past offset %s; nothing was changed.".formatted(last));
+            printNotice(
+                    "The group is already past offset %s; nothing was changed.".formatted(last));
             return;
         }
         try (var cluster = new ConnectedCluster(admin, client())) {

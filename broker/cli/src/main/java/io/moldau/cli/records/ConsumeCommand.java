@@ -138,7 +138,8 @@ public final class ConsumeCommand extends MoldauCommand {
 
     @Option(
             names = "--skip-unmatched",
-            description = "let a group's offsets pass the records that --filter, --search or --undecodable omits")
+            description =
+                    "let a group's offsets pass the records that --filter, --search or --undecodable omits")
     private boolean skipsUnmatched;
 
     @Option(
@@ -165,7 +166,10 @@ public final class ConsumeCommand extends MoldauCommand {
                             .formatted(outputFormat.name().toLowerCase(Locale.ROOT)));
         }
         if (shareGroup != null
-                && (group != null || startPosition != null || endPosition != null || !onlyPartitions.isEmpty())) {
+                && (group != null
+                        || startPosition != null
+                        || endPosition != null
+                        || !onlyPartitions.isEmpty())) {
             throw CliException.usage(
                     "--share cannot be combined with --group, --offset, --until or --partition.");
         }

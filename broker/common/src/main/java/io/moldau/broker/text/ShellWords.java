@@ -16,7 +16,9 @@ public final class ShellWords {
             for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
                 boolean isPlain = each >= ' ' && each < 0x7f && each != '\'' && each != '\\';
                 escaped.append(
-                        isPlain ? String.valueOf((char) each) : "\\x" + HexFormat.of().toHexDigits(each));
+                        isPlain
+                                ? String.valueOf((char) each)
+                                : "\\x" + HexFormat.of().toHexDigits(each));
             }
             return escaped.append('\'').toString();
         }

@@ -41,7 +41,8 @@ public final class AssignedPartitions {
         var streams = image.streamsGroup(group);
         var classic = image.group(group);
         var share = image.shareGroups().group(group);
-        return share != null || (consumer != null && !consumer.members().isEmpty())
+        return share != null
+                || (consumer != null && !consumer.members().isEmpty())
                 || (streams != null && !streams.members().isEmpty())
                 || (classic != null && !classic.members().isEmpty());
     }
@@ -70,11 +71,14 @@ public final class AssignedPartitions {
     /// Returns the owner of each assigned partition.
     static Map<TopicPartition, Client> of(ClusterImage image, String group) {
         var owners = new HashMap<TopicPartition, Client>();
-        if (image.consumerGroup(group) instanceof ConsumerGroupImage consumer) {
+        var consumer = image.consumerGroup(group);
+        var streams = image.streamsGroup(group);
+        var classic = image.group(group);
+        if (consumer != null) {
             add(image, consumer, owners);
-        } else if (image.streamsGroup(group) instanceof StreamsGroupImage streams) {
+        } else if (streams != null) {
             add(streams, owners);
-        } else if (image.group(group) instanceof GroupImage classic
+        } else if (classic != null
                 && classic.protocolType().equals(ConsumerProtocol.PROTOCOL_TYPE)) {
             for (var member : classic.members()) {
                 var client = Client.ofMember(member.clientId(), member.clientHost());

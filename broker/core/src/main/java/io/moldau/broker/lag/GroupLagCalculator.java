@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// Computes the lag of consumer groups. A group's first unread record is looked up in the log and
 /// cached until its committed offset changes, so idle groups cost nothing.
 ///
-/// An assigned partition without an offset has a lag too. Its member has started at the log start if
-/// it has asked this node for that offset. Otherwise only the records since the group's last
+/// An assigned partition without an offset has a lag too. Its member has started at the log start
+/// if it has asked this node for that offset. Otherwise only the records since the group's last
 /// rebalance count, which it receives with any `auto.offset.reset`.
 ///
 /// A first lookup may have to open a log, and after a restart that applies to all partitions. First

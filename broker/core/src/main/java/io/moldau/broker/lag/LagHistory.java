@@ -172,8 +172,8 @@ public final class LagHistory {
         return null;
     }
 
-    /// Returns true if the offset keeps advancing. Fewer advances may be resets, which look like the
-    /// commits of a consumer outside the group.
+    /// Returns true if the offset keeps advancing. Fewer advances may be resets, which look like
+    /// the commits of a consumer outside the group.
     public synchronized boolean advancesRepeatedly(
             String group, TopicPartition partition, long nowMs) {
         var recent = recent(group, partition);

@@ -82,7 +82,12 @@ class GroupLagCalculatorTest {
             var lags =
                     read(
                             new GroupLagCalculator(
-                                    node.replicaManager(), store::offsets, List::of, 10_000, 2, false));
+                                    node.replicaManager(),
+                                    store::offsets,
+                                    List::of,
+                                    10_000,
+                                    2,
+                                    false));
 
             assertThat(lags.partitions()).hasSize(2);
             assertThat(lags.omittedPartitions()).isEqualTo(4);
@@ -136,7 +141,12 @@ class GroupLagCalculatorTest {
             node.createTopic("t", PARTITIONS);
             var lags =
                     new GroupLagCalculator(
-                            node.replicaManager(), committedTo("t")::offsets, List::of, 0, PARTITIONS, false);
+                            node.replicaManager(),
+                            committedTo("t")::offsets,
+                            List::of,
+                            0,
+                            PARTITIONS,
+                            false);
 
             var resultSizes = new ArrayList<Integer>();
             for (int i = 0; i < 6; i++) {
@@ -163,7 +173,12 @@ class GroupLagCalculatorTest {
             openLogs(node, id);
             var lags =
                     new GroupLagCalculator(
-                            node.replicaManager(), committedTo("t")::offsets, List::of, 0, PARTITIONS, true);
+                            node.replicaManager(),
+                            committedTo("t")::offsets,
+                            List::of,
+                            0,
+                            PARTITIONS,
+                            true);
 
             assertThat(read(lags).partitions()).hasSize(PARTITIONS).anyMatch(GroupLag::isOffsetLag);
         }

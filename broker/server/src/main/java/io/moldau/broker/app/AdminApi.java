@@ -379,7 +379,9 @@ final class AdminApi implements RouteSecurity {
     private void serveGroupQueries(LocalNode local) {
         var lags =
                 GroupLagCalculator.interactive(
-                        coordinators.replicaManager(), node.quorum()::offsets, network.server()::fetchingClients);
+                        coordinators.replicaManager(),
+                        node.quorum()::offsets,
+                        network.server()::fetchingClients);
         var reporter =
                 new GroupReporter(
                         coordinators.groups(),

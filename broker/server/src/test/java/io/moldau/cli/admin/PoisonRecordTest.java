@@ -189,8 +189,7 @@ class PoisonRecordTest {
         var offset =
                 root.call(
                                 ApiRoutes.GROUP_OFFSETS,
-                                new GroupListRequest(
-                                        group, ApiTestClient.FIRST_PAGE))
+                                new GroupListRequest(group, ApiTestClient.FIRST_PAGE))
                         .items()
                         .getFirst();
         return !lag.samples().isEmpty()
@@ -235,7 +234,9 @@ class PoisonRecordTest {
         var save = lineWith(explained, "moldau consume");
         var skip = lineWith(explained, "moldau groups skip");
         assertThat(Files.readString(Path.of("../../docs/operate/poison-records.md")))
-                .contains(save.replace("consume billing", "consume orders").replace("billing-", "orders-"))
+                .contains(
+                        save.replace("consume billing", "consume orders")
+                                .replace("billing-", "orders-"))
                 .contains(skip.replace("billing:", "orders:"));
 
         assertThat(moldau(save.substring(0, save.indexOf(" > "))).assertSuccess().lines())
@@ -334,9 +335,11 @@ class PoisonRecordTest {
         var guest = nodes.api(1).login("guest", TestNodes.PASSWORD);
 
         var found =
-                guest.send(ApiRoutes.POSITIONS, new PositionsRequest("batch", null, null, null, null));
+                guest.send(
+                        ApiRoutes.POSITIONS, new PositionsRequest("batch", null, null, null, null));
         var selected =
-                guest.send(ApiRoutes.POSITIONS, new PositionsRequest("batch", "batch", 0, null, null));
+                guest.send(
+                        ApiRoutes.POSITIONS, new PositionsRequest("batch", "batch", 0, null, null));
 
         assertThat(found.body()).contains("You need READ").doesNotContain("oops", "decode", "id\\");
         assertThat(selected.status()).isEqualTo(403);
@@ -354,7 +357,10 @@ class PoisonRecordTest {
         assertThat(moldau("groups describe " + group).assertSuccess())
                 .containsPattern(group + " +2 +- +4 +4 ");
         var labels = "{consumergroup=\"%1$s\",partition=\"2\",topic=\"%1$s\"}".formatted(group);
-        assertThat(root.send(ApiRoutes.NODE_METRICS, new NodeRequest(1)).body().replace("\\\"", "\""))
+        assertThat(
+                        root.send(ApiRoutes.NODE_METRICS, new NodeRequest(1))
+                                .body()
+                                .replace("\\\"", "\""))
                 .contains("kafka_consumergroup_lag" + labels + " 4")
                 .contains("lag_sum{consumergroup=\"%1$s\",topic=\"%1$s\"} 11".formatted(group))
                 .doesNotContain("kafka_consumergroup_current_offset" + labels);
@@ -370,11 +376,17 @@ class PoisonRecordTest {
         }
 
         assertThat(root.call(ApiRoutes.GROUP, request).summary().lagRecords()).isEqualTo(2);
+        assertThat(moldau("groups explain latest -t latest:1").assertSuccess())
+                .contains("Its next record has offset 4.", "seems to have started at offset 4")
+                .contains("--offset 0-4 ");
     }
 
     @Test
     void consumeAndTheApiListTheRecordsThatDoNotDecode() {
-        assertThat(moldau("consume batch valid -e --undecodable -f %t@%o\\n").assertSuccess().lines())
+        assertThat(
+                        moldau("consume batch valid -e --undecodable -f %t@%o\\n")
+                                .assertSuccess()
+                                .lines())
                 .hasSize(2)
                 .contains("batch@3")
                 .anyMatch(line -> line.startsWith("moldau: Offset 3 of batch-0: The topic's"));

@@ -83,9 +83,15 @@ class ConsumeUntilTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"--until 1h", "-o 3 --until 3", "-o @-1h --until @-2h", "--share s --until 1"})
+            strings = {
+                "--until 1h",
+                "-o 3 --until 3",
+                "-o @-1h --until @-2h",
+                "--share s --until 1"
+            })
     void rejects(String options) {
-        var result = CommandResult.of("consume events %s -b %s".formatted(options, nodes.bootstrap()));
+        var result =
+                CommandResult.of("consume events %s -b %s".formatted(options, nodes.bootstrap()));
 
         assertThat(result.status()).isEqualTo(ExitStatus.USAGE);
         assertThat(result.text()).contains("--until");

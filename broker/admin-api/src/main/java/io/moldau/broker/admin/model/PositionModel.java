@@ -22,7 +22,8 @@ public final class PositionModel {
 
     /// @param positions at most 5; those with a record that does not decode come first
     /// @param otherPartitions the number of further partitions on which the group does not advance
-    public record GroupPositions(String group, List<GroupPosition> positions, int otherPartitions) {}
+    public record GroupPositions(
+            String group, List<GroupPosition> positions, int otherPartitions) {}
 
     /// @param offset the committed offset; null if there is none
     /// @param next the first record that the group has not committed; null if there is none, or if

@@ -251,7 +251,12 @@ public final class NodeQueries {
     /// @param mayBeReset whether the offset does not advance repeatedly, so that a reset may have
     ///   moved it since the sample
     public record EarlierOffsets(
-            String topic, int partition, long ageMs, long committed, long end, boolean mayBeReset) {}
+            String topic,
+            int partition,
+            long ageMs,
+            long committed,
+            long end,
+            boolean mayBeReset) {}
 
     /// A connection that last fetched from one of the requested topics; see `FetchingClient`.
     public record Fetcher(

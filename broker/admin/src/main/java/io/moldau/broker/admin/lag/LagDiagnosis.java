@@ -33,7 +33,11 @@ public final class LagDiagnosis {
     private static final long ABSENCE_MS_MAX = 30_000;
 
     private static final Set<LagCause> STANDING =
-            Set.of(LagCause.STUCK_MEMBER, LagCause.REBALANCES, LagCause.NO_MEMBER, LagCause.UNKNOWN);
+            Set.of(
+                    LagCause.STUCK_MEMBER,
+                    LagCause.REBALANCES,
+                    LagCause.NO_MEMBER,
+                    LagCause.UNKNOWN);
 
     private final RecentRebalances rebalances;
     private final Map<String, Progress> members = new HashMap<>();
@@ -89,7 +93,7 @@ public final class LagDiagnosis {
 
     /// Without a member, or just after one has joined, a single step is that of a skip or a reset.
     private boolean isAdvancing(PartitionFacts partition) {
-        return partition.owner() == null || rebalances.sinceLastMs() < LagHistory.WINDOW_MS
+        return (partition.owner() == null || rebalances.sinceLastMs() < LagHistory.WINDOW_MS)
                 ? partition.hasAdvancedRepeatedly()
                 : partition.hasAdvanced();
     }
@@ -137,7 +141,8 @@ public final class LagDiagnosis {
     private boolean isConsumedWithoutMember(PartitionFacts partition) {
         return rebalances.sinceLastMs() > 3 * LagHistory.WINDOW_MS
                 && (isAdvancing(partition)
-                        || (!partition.hasAdvanced() && partition.hasRecentCommit(rebalances.nowMs()))
+                        || (!partition.hasAdvanced()
+                                && partition.hasRecentCommit(rebalances.nowMs()))
                         || unlessRecent(partition) == LagCause.NONE
                         || (partition.isLate() && progressOf(partition).advancesLate()));
     }
@@ -243,7 +248,8 @@ public final class LagDiagnosis {
                 .sorted(
                         Comparator.comparing((Standing each) -> !each.isStuck())
                                 .thenComparingDouble(each ->
-                                        -Objects.requireNonNullElse(each.facts().lagSeconds(), 0.0)))
+                                        -Objects.requireNonNullElse(
+                                                each.facts().lagSeconds(), 0.0)))
                 .toList();
     }
 

@@ -186,7 +186,7 @@ record LagMessages(RecentRebalances rebalances, Function<PartitionFacts, TopicLo
         var fetcher = worst.fetcher();
         boolean fetches = fetcher != null && fetcher.idleMs() < FETCH_INTERVAL_MS_MAX;
         var commits =
-                worst.offset() == null
+                own.stream().allMatch(each -> each.offset() == null)
                         ? "has never committed an offset for %s, with %s"
                                 .formatted(names(own), records(lagOf(own)))
                         : "has not advanced the offset of %s for at least %s, with a lag of %s"

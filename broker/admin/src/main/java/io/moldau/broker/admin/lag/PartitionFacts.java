@@ -45,8 +45,8 @@ public record PartitionFacts(
         }
     }
 
-    /// Without an offset, returns all records of the partition, unless the leader knows of some that
-    /// are unread.
+    /// Without an offset, returns all records of the partition, unless the leader knows of some
+    /// that are unread.
     long lag() {
         if (uncommitted != null && uncommitted.records() > 0) {
             return uncommitted.records();
@@ -75,7 +75,7 @@ public record PartitionFacts(
     /// Returns the first offset that the group has not read, as far as that is known.
     public long position(Log bounds) {
         long position = offset != null ? offset.offset() : bounds.start();
-        if (uncommitted != null && uncommitted.records() > 0) {
+        if (uncommitted != null && (uncommitted.records() > 0 || fetcher != null)) {
             position = uncommitted.nextOffset();
         }
         return Math.clamp(position, bounds.start(), Math.max(bounds.start(), bounds.end()));

@@ -48,8 +48,19 @@ record PositionMessages(String group, PositionFinder.Start start) {
                 first == last ? null : target,
                 message(scan, first, last),
                 advice(scan, target.decoding(), target.record().transaction(), first == last),
-                isCommitted ? save : save.replace(" -o ", " -X isolation.level=read_uncommitted -o "),
-                SkipCommands.skip(group, start.partition(), first, last));
+                isCommitted
+                        ? save
+                        : save.replace(" -o ", " -X isolation.level=read_uncommitted -o "),
+                SkipCommands.skip(
+                        group,
+                        start.partition(),
+                        hasStartedLater() ? start.logStart() : first,
+                        last));
+    }
+
+    /// Without an offset, `groups skip` cannot know that the earlier records are not wanted.
+    private boolean hasStartedLater() {
+        return start.committed() == null && start.offset() > start.logStart();
     }
 
     private String committed() {
@@ -72,8 +83,7 @@ record PositionMessages(String group, PositionFinder.Start start) {
         } else if (scan.undecodable == null && scan.passed > 1) {
             text.add(
                     "None of %s %s fails to decode."
-                            .formatted(
-                                    scan.isComplete ? "its" : "the next", records(scan.passed)));
+                            .formatted(scan.isComplete ? "its" : "the next", records(scan.passed)));
         }
         if (scan.failsRepeatedly) {
             text.add("The record after it does not decode either: the format may have changed.");
@@ -98,9 +108,14 @@ record PositionMessages(String group, PositionFinder.Start start) {
             text.add(
                     "The record is aborted: a consumer with isolation.level=read_committed does not receive it.");
         }
+        if (hasStartedLater()) {
+            text.add(
+                    "The member seems to have started at offset %s, so the command also names the offsets before that."
+                            .formatted(start.offset()));
+        }
         return text.add(
                         isNext
-                                ? "To skip only this record, stop the group's members and run:"
+                                ? "To skip this record, stop the group's members and run:"
                                 : "A group has one offset per partition, so it can skip that record only together with the %s before it. If the application has processed those, or will get them from the file, stop the group's members and run:"
                                         .formatted(records(scan.passed)))
                 .toString();

@@ -80,7 +80,9 @@ final class PositionScan {
             if (omission != null || undecodable != null) {
                 return;
             }
-            if (chunk.records().isEmpty() && System.nanoTime() - deadlineNanos >= 0 && next != null) {
+            if (chunk.records().isEmpty()
+                    && System.nanoTime() - deadlineNanos >= 0
+                    && next != null) {
                 return;
             }
             position = chunk.nextOffset();
@@ -130,9 +132,7 @@ final class PositionScan {
         return switch (view.check()) {
             case Decodability.Decodes(var format) ->
                     new CheckedRecord(
-                            model,
-                            Decoding.DECODES,
-                            "It decodes as %s.".formatted(format.label()));
+                            model, Decoding.DECODES, "It decodes as %s.".formatted(format.label()));
             case Decodability.NoFormat _ ->
                     new CheckedRecord(
                             model,

@@ -60,7 +60,12 @@ public final class RecordBrowser {
                 new RecordSelection(
                         topic.name(),
                         selector,
-                        codecs.decoders(call, topic.name(), query.keyFormat(), query.valueFormat(), !selector.selectsAll()),
+                        codecs.decoders(
+                                call,
+                                topic.name(),
+                                query.keyFormat(),
+                                query.valueFormat(),
+                                !selector.selectsAll()),
                         false);
         try {
             var read = awaitRecords(call, topic, query, selection, waitMs);
@@ -163,7 +168,12 @@ public final class RecordBrowser {
                 new RecordSelection(
                         topic.name(),
                         selector(request.query()),
-                        codecs.decoders(call, topic.name(), request.query().keyFormat(), request.query().valueFormat(), true),
+                        codecs.decoders(
+                                call,
+                                topic.name(),
+                                request.query().keyFormat(),
+                                request.query().valueFormat(),
+                                true),
                         request.committedOnly());
         var read = new RecordRead(call, topic, request.query(), selection, request.until());
         var page =

@@ -83,7 +83,11 @@ public final class RecordCodecs {
     /// @param waitsForRegistry whether the result depends on each record's schema. Otherwise a slow
     ///   registry causes an error on the record.
     RecordView.Decoders decoders(
-            ApiCall call, String topic, @Nullable DataFormat keyFormat, @Nullable DataFormat valueFormat, boolean waitsForRegistry) {
+            ApiCall call,
+            String topic,
+            @Nullable DataFormat keyFormat,
+            @Nullable DataFormat valueFormat,
+            boolean waitsForRegistry) {
         var subjects = lazySubjects(call, topic);
         return new RecordView.Decoders(
                 decoder(

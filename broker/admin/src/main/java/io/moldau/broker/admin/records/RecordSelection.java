@@ -39,7 +39,8 @@ record RecordSelection(
         if (isCommittedOnly && record.transaction() == TransactionOutcome.ABORTED) {
             return Verdict.NO_MATCH;
         }
-        var verdict = selector.selectsAll() ? Verdict.MATCH : selector.test(record.view(topic, decoders));
+        var verdict =
+                selector.selectsAll() ? Verdict.MATCH : selector.test(record.view(topic, decoders));
         return isCommittedOnly
                         && record.transaction() == TransactionOutcome.PENDING
                         && verdict instanceof Verdict.Match

@@ -52,7 +52,8 @@ public record GroupProgressReporter(
                                     nowMs - offsets.atMs(),
                                     offsets.committed(),
                                     offsets.end(),
-!history.advancesRepeatedly(request.group(), partition, nowMs)));
+                                    !history.advancesRepeatedly(
+                                            request.group(), partition, nowMs)));
                 }
             }
         }

@@ -78,7 +78,12 @@ public record GroupReporter(
 
     private LagSum sum(GroupLag lag, @Nullable Double seconds) {
         return new LagSum(
-                lag.group(), lag.partition().topic(), lag.hasOffset() ? 1 : 0, lag.records(), seconds, progress(lag));
+                lag.group(),
+                lag.partition().topic(),
+                lag.hasOffset() ? 1 : 0,
+                lag.records(),
+                seconds,
+                progress(lag));
     }
 
     private @Nullable String progress(GroupLag lag) {
@@ -86,7 +91,7 @@ public record GroupReporter(
         if (!lag.hasOffset()) {
             // It has no samples, so this relies on the timestamps.
             long assignedMs = nowMs - AssignedPartitions.assignedAtMs(image.get(), lag.group());
-            return Math.min(assignedMs, lag.seconds() * 1000) >= LagHistory.WINDOW_MS
+            return Math.min(assignedMs, (long) (lag.seconds() * 1000)) >= LagHistory.WINDOW_MS
                     ? GroupSummary.STUCK
                     : null;
         }

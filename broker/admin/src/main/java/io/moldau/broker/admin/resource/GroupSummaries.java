@@ -88,7 +88,9 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                 partitions.size(),
                 complete == null ? null : complete.records(),
                 complete == null ? null : complete.seconds(),
-                lag == null || partitions.isEmpty() ? progressWithoutLag(call, id, state) : progressOf(lag, state));
+                lag == null || partitions.isEmpty()
+                        ? progressWithoutLag(call, id, state)
+                        : progressOf(lag, state));
     }
 
     /// Without any offset, the members may be stuck, idle or not meant to commit.

@@ -118,14 +118,15 @@ record LagExplainer(Clock clock) {
                         facts,
                         topic -> call.topic(topic).partitions().size(),
                         nowMs);
-        var explanation = new LagExplanation(
-                id,
-                nowMs,
-                diagnosis.findings(),
-                diagnosis.partitions(LagExplanation.PARTITIONS_MAX),
-                facts.size(),
-                samplesOf(reports, offsets.size(), nowMs),
-                reports.unavailable());
+        var explanation =
+                new LagExplanation(
+                        id,
+                        nowMs,
+                        diagnosis.findings(),
+                        diagnosis.partitions(LagExplanation.PARTITIONS_MAX),
+                        facts.size(),
+                        samplesOf(reports, offsets.size(), nowMs),
+                        reports.unavailable());
         return new Diagnosed(diagnosis, explanation);
     }
 

@@ -44,8 +44,10 @@ class LagDiagnosisTest {
                                 NOW_MS - commitAgeMs,
                                 null,
                                 null),
-                        null, new PartitionFacts.Log(0, end, end, false),
-                        new EarlierOffsets("orders", index, 70_000, committedThen, endThen, mayBeReset),
+                        null,
+                        new PartitionFacts.Log(0, end, end, false),
+                        new EarlierOffsets(
+                                "orders", index, 70_000, committedThen, endThen, mayBeReset),
                         member == null ? null : member(member),
                         null,
                         null));
@@ -57,7 +59,8 @@ class LagDiagnosisTest {
                 new PartitionFacts(
                         new TopicPartition("orders", partitions.size()),
                         null,
-                        null, new PartitionFacts.Log(0, 50, 50, hasLateRecords),
+                        null,
+                        new PartitionFacts.Log(0, 50, 50, hasLateRecords),
                         null,
                         member(member),
                         new Fetcher(member, "127.0.0.1", true, hasFetchedRecords, 0, 0),
@@ -103,7 +106,8 @@ class LagDiagnosisTest {
                         new TopicPartition("orders", 0),
                         new GroupOffset(
                                 "orders", 0, 100, 120L, 20L, ageMs / 1000.0, NOW_MS, null, null),
-                        null, new PartitionFacts.Log(0, 100, 120, false),
+                        null,
+                        new PartitionFacts.Log(0, 100, 120, false),
                         new EarlierOffsets("orders", 0, 70_000, 50, 60, false),
                         member("anne"),
                         null,

@@ -22,10 +22,12 @@ public sealed interface Decodability {
 
     /// Returns the result for a record, which decodes only if both of its parts do.
     static Decodability of(Decodability key, Decodability value) {
-        return key instanceof Fails && !(value instanceof Fails)
-                        || key instanceof Unknown
-                                && !(value instanceof Fails || value instanceof Unknown)
-                ? key
-                : value;
+        if (value instanceof Fails) {
+            return value;
+        }
+        if (key instanceof Fails) {
+            return key;
+        }
+        return (key instanceof Unknown && !(value instanceof Unknown)) ? key : value;
     }
 }

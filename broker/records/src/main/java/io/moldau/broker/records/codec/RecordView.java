@@ -71,8 +71,8 @@ public final class RecordView {
         return decoded == null ? null : decoder.lossless(decoded, bytes(part), headers);
     }
 
-    /// Decodes the key and the value. Afterwards, [#decoded] also has the failure of plain data that
-    /// should have had a format.
+    /// Decodes the key and the value. Afterwards, [#decoded] also has the failure of plain data
+    /// that should have had a format.
     public Decodability check() {
         if (decodability == null) {
             decodability = Decodability.of(check(RecordPart.KEY), check(RecordPart.VALUE));

@@ -7,8 +7,8 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Selects the records that match both a search and a filter, and optionally only those that do
-/// not decode. Not thread-safe.
+/// Selects the records that match both a search and a filter, and optionally only those that do not
+/// decode. Not thread-safe.
 public final class RecordSelector {
     private final @Nullable RecordSearch search;
     private final @Nullable RecordFilter filter;

@@ -91,7 +91,8 @@ class ApiAccessTest {
     private static final String GROUP = "secret-group";
     private static final String BASIC_CHALLENGE = "Basic realm=\"Moldau\", charset=\"UTF-8\"";
     private static final RecordQuery ALL_RECORDS =
-            new RecordQuery(null, null, null, null, null, null, null, null, null, null, null, false);
+            new RecordQuery(
+                    null, null, null, null, null, null, null, null, null, null, null, false);
     private static final AclEntry ACL =
             acl("secret-user", AclOperation.READ, ResourceType.TOPIC, TOPIC);
 
@@ -150,7 +151,9 @@ class ApiAccessTest {
                     new Sample<>(ApiRoutes.GROUP, new GroupRequest(GROUP)),
                     new Sample<>(ApiRoutes.GROUP_OFFSETS, new GroupListRequest(GROUP, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.LAG_EXPLANATION, new GroupRequest(GROUP)),
-                    new Sample<>(ApiRoutes.POSITIONS, new PositionsRequest(GROUP, null, null, null, null)),
+                    new Sample<>(
+                            ApiRoutes.POSITIONS,
+                            new PositionsRequest(GROUP, null, null, null, null)),
                     new Sample<>(ApiRoutes.REBALANCES, new GroupListRequest(GROUP, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.OFFSET_HISTORY, new GroupListRequest(GROUP, FIRST_PAGE)),
                     new Sample<>(ApiRoutes.DEAD_LETTERS, new DeadLettersRequest(GROUP, true, null)),

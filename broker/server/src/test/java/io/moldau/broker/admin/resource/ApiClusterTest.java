@@ -70,7 +70,18 @@ class ApiClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final RecordQuery OLDEST =
             new RecordQuery(
-                    null, ReadFrom.OLDEST, null, null, null, null, null, null, null, null, null, false);
+                    null,
+                    ReadFrom.OLDEST,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    false);
 
     @TempDir static Path directory;
     private static InProcessNodes nodes;

@@ -28,7 +28,18 @@ class ApiReadQuotaTest {
     private static ApiTestClient.Response read(ApiTestClient api) {
         var query =
                 new RecordQuery(
-                        null, ReadFrom.OLDEST, null, null, null, null, null, 100, null, null, null, false);
+                        null,
+                        ReadFrom.OLDEST,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        100,
+                        null,
+                        null,
+                        null,
+                        false);
         return api.send(ApiRoutes.RECORDS, new ReadRecordsRequest("t", query, null, 0));
     }
 

@@ -52,7 +52,8 @@ class ApiRecordLimitsTest {
     }
 
     private static RecordQuery from(ReadFrom from, int limit) {
-        return new RecordQuery(null, from, null, null, null, null, null, limit, null, null, null, false);
+        return new RecordQuery(
+                null, from, null, null, null, null, null, limit, null, null, null, false);
     }
 
     private static RecordPage read(String topic, RecordQuery query) {
@@ -77,7 +78,8 @@ class ApiRecordLimitsTest {
                                     first.limit(),
                                     null,
                                     null,
-                                    null, false));
+                                    null,
+                                    false));
             records.addAll(page.records());
         }
         return records;

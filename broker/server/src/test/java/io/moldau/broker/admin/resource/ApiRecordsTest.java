@@ -71,7 +71,8 @@ class ApiRecordsTest {
     }
 
     private static RecordQuery from(ReadFrom from, @Nullable String search, int limit) {
-        return new RecordQuery(null, from, null, null, null, search, null, limit, null, null, null, false);
+        return new RecordQuery(
+                null, from, null, null, null, search, null, limit, null, null, null, false);
     }
 
     private static RecordPage read(String topic, RecordQuery query) {
@@ -96,7 +97,8 @@ class ApiRecordsTest {
                                     first.limit(),
                                     null,
                                     null,
-                                    null, false));
+                                    null,
+                                    false));
             records.addAll(page.records());
         }
         return records;
@@ -160,7 +162,8 @@ class ApiRecordsTest {
                                                         null,
                                                         null,
                                                         null,
-                                                        null, false))
+                                                        null,
+                                                        false))
                                         .records()))
                 .containsExactly("Value-298", "Value-299");
     }
@@ -228,7 +231,8 @@ class ApiRecordsTest {
                         null,
                         null,
                         null,
-                        null, false);
+                        null,
+                        false);
         var waiting =
                 CompletableFuture.supplyAsync(
                         () ->

@@ -140,7 +140,8 @@ class RecordFormatsTest {
                         null,
                         filter,
                         null,
-                        format, false);
+                        format,
+                        false);
         return api.call(ApiRoutes.RECORDS, new ReadRecordsRequest(topic, query, null, null));
     }
 

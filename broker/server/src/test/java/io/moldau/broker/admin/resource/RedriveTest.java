@@ -299,7 +299,18 @@ class RedriveTest {
         assertThat(values("dlq.huge", 0, 0)).containsExactly(null, null, "small");
         var query =
                 new RecordQuery(
-                        0, ReadFrom.OLDEST, null, null, null, null, null, 1, null, null, null, false);
+                        0,
+                        ReadFrom.OLDEST,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        1,
+                        null,
+                        null,
+                        null,
+                        false);
         assertThat(
                         nodes.api(3)
                                 .send(
