@@ -526,6 +526,7 @@ declare namespace Api {
   }
   interface GroupPosition {
     topic: string;
+    topicId: string;
     partition: number;
     offset: string | null;
     next: CheckedRecord | null;

@@ -35,6 +35,7 @@ public final class PositionModel {
     /// @param skipCommand skips `next`, and also the records up to `undecodable` if that is set
     public record GroupPosition(
             String topic,
+            String topicId,
             int partition,
             @Exact @Nullable Long offset,
             @Nullable CheckedRecord next,

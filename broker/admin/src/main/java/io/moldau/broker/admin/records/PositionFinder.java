@@ -65,7 +65,8 @@ public record PositionFinder(ReadLimiter limiter, RecordCodecs codecs) {
             }
             var start = starts.get(i);
             var topic = start.partition().topic();
-            var messages = new PositionMessages(request.group(), start);
+            var messages =
+                    new PositionMessages(request.group(), call.topic(topic).id().toString(), start);
             var position =
                     readable.contains(topic)
                             ? read(

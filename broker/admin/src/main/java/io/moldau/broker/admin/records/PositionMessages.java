@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Describes the result of a [PositionScan], with the operator's next step.
 @NullMarked
-record PositionMessages(String group, PositionFinder.Start start) {
+record PositionMessages(String group, String topicId, PositionFinder.Start start) {
     GroupPosition unread(String reason) {
         return new GroupPosition(
                 start.partition().topic(),
+                topicId,
                 start.partition().partition(),
                 start.committed(),
                 null,
@@ -42,6 +43,7 @@ record PositionMessages(String group, PositionFinder.Start start) {
                         || target.record().transaction() == TransactionOutcome.COMMITTED;
         return new GroupPosition(
                 start.partition().topic(),
+                topicId,
                 start.partition().partition(),
                 start.committed(),
                 next,

@@ -168,10 +168,15 @@ export function DeadLetters({ group: { summary } }) {
         permitted(
           "POST /groups/{group}/redrive",
           { group, topic },
-          action("Redrive", () => openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }), {
-            icon: "send",
-            disabled: data.pendingOffsets === "0",
-          }),
+          action(
+            "Redrive",
+            () =>
+              openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }),
+            {
+              icon: "send",
+              disabled: data.pendingOffsets === "0",
+            },
+          ),
         ),
         span(null, `Up to ${count(data.pendingOffsets)} new in `, topicLink(topic)),
         checkbox("Also those that a redrive has handled", all, (checked) => {

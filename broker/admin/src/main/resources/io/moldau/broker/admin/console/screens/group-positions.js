@@ -21,14 +21,14 @@ const DECODINGS = {
   unknown: ["Not checked", "warning"],
 };
 
-/** @param {{topic: string, checked: Api.CheckedRecord}} props */
-function CheckedRecord({ topic, checked: { record, decoding, message } }) {
+/** @param {{topic: string, topicId: string, checked: Api.CheckedRecord}} props */
+function CheckedRecord({ topic, topicId, checked: { record, decoding, message } }) {
   const [open, setOpen] = useState(decoding === "fails");
   return [
     p(null, strong(null, `Offset ${count(record.offset)} `), badge(...DECODINGS[decoding]), " ", escaped(message)),
     ul(
       { class: "records", style: { "--offset-characters": count(record.offset).length } },
-      h(RecordRow, { topic, record, formats: {}, open, onToggle: () => setOpen(!open), onProduced: () => {} }),
+      h(RecordRow, { topic, topicId, record, formats: {}, open, onToggle: () => setOpen(!open), onProduced: () => {} }),
     ),
   ];
 }
@@ -37,7 +37,10 @@ function CheckedRecord({ topic, checked: { record, decoding, message } }) {
  * @param {string} group
  * @param {Api.GroupPosition} position
  */
-function positionCard(group, { topic, partition, next, undecodable, message, advice, saveCommand, skipCommand }) {
+function positionCard(
+  group,
+  { topic, topicId, partition, next, undecodable, message, advice, saveCommand, skipCommand },
+) {
   const search = new URLSearchParams({
     start: "offset",
     partition: String(partition),
@@ -52,7 +55,7 @@ function positionCard(group, { topic, partition, next, undecodable, message, adv
         "card position",
         p(null, escaped(message)),
         [next, undecodable].map(
-          (checked) => checked && h(CheckedRecord, { key: checked.record.offset, topic, checked }),
+          (checked) => checked && h(CheckedRecord, { key: checked.record.offset, topic, topicId, checked }),
         ),
         saveCommand !== null &&
           skipCommand !== null &&
