@@ -492,12 +492,12 @@ step("a quota is set and removed", async () => {
   await press("Set quota");
   await fill({ User: "guest", Produce: "1048576" });
   await inspect("set-quota");
-  await submit("Save", "--entity-type users --entity-name guest --add-config producer_byte_rate=1048576");
+  await submit("Save", "moldau quotas set producer_byte_rate=1048576 --for-user guest");
   await row("1 MiB/s").waitFor();
   await inspect("quotas");
   await press("Edit the quotas");
   await fill({ Produce: "" });
-  await submit("Save", "--delete-config producer_byte_rate");
+  await submit("Save", "moldau quotas delete producer_byte_rate --for-user guest");
   await shows("No quotas");
 });
 

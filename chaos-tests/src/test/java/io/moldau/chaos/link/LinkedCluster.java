@@ -224,7 +224,7 @@ record LinkedCluster(String bootstrap, Supplier<Admin> admins) {
 
     /// Changes a topic setting, and waits until a broker shows the change.
     void set(String topic, String name, String value) {
-        run("configs set topic %s %s=%s".formatted(topic, name, value));
+        run("configs set topic %s %s=%s --yes".formatted(topic, name, value));
         eventually().until(() -> setting(topic, name).equals(value));
     }
 

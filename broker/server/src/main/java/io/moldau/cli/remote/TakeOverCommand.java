@@ -56,6 +56,11 @@ final class TakeOverCommand extends ClusterStoreCommand {
                     consequences.forEach(this::printNotice);
                 }
                 Confirmation.require(session(), CONFIRMATION);
+                var now = send(client, call(true));
+                if (!consequences(now.getStatus().getUrl(), now.getSurvey()).equals(consequences)) {
+                    throw CliException.failure(
+                            "The store has changed since it was shown, so nothing was changed. Check that no other cluster uses it, and run the command again.");
+                }
             }
             printStatus(
                     "Checking for %s that no other cluster uses the store."

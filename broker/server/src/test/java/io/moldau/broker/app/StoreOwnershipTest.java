@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.cli.CommandResult;
 import io.moldau.testing.Tier;
+import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +71,23 @@ class StoreOwnershipTest {
 
     private CommandResult run(String command) {
         return CommandResult.of(command + " -b " + clients.bootstrap());
+    }
+
+    /// Confirms a takeover after the object has left the store during the prompt, and puts it back.
+    private String takeOverWhileAnObjectLeaves(Path object) throws IOException {
+        var aside = directory.resolve("aside");
+        var answer =
+                new FilterInputStream(
+                        new ByteArrayInputStream("take-over\n".getBytes(StandardCharsets.UTF_8))) {
+                    @Override
+                    public int read(byte[] bytes, int offset, int length) throws IOException {
+                        Files.move(object, aside);
+                        return super.read(bytes, offset, length);
+                    }
+                };
+        var result = CommandResult.of("remote take-over -b " + clients.bootstrap(), answer);
+        Files.move(aside, object);
+        return result.text();
     }
 
     private void awaitState(String state) {
@@ -175,6 +196,8 @@ class StoreOwnershipTest {
         assertThat(run("backup create").text()).contains("remote take-over");
         assertThat(run("remote take-over").text())
                 .contains("\nThe store has 4 segments", "\nIt adopts 1 backup", "Not confirmed");
+        assertThat(takeOverWhileAnObjectLeaves(Collections.max(objects)))
+                .contains("The store has changed since it was shown");
         run("remote take-over --yes").assertSuccess();
         clients.produce("orders", 25, 45);
         clients.awaitLocalStart("orders", 40);

@@ -248,7 +248,7 @@ class ApiOperationsTest {
     private static void configure(String topic, String name, String value) {
         api.call(
                 ApiRoutes.ALTER_TOPIC_CONFIGS,
-                new AlterTopicConfigsRequest(topic, Map.of(name, value), List.of()));
+                new AlterTopicConfigsRequest(topic, Map.of(name, value), List.of(), null, true));
     }
 
     @Test

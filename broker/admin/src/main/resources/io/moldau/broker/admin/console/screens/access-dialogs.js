@@ -3,7 +3,7 @@ import { call } from "../lib/api.js";
 import { div, p, strong } from "../lib/dom.js";
 import { byteRate } from "../lib/format.js";
 import { useFields } from "../lib/hooks.js";
-import { moldau, quote } from "../lib/shell.js";
+import { moldau } from "../lib/shell.js";
 import { selectField, textField } from "../ui/fields.js";
 import { ActionDialog, toast } from "../ui/overlays.js";
 import { text } from "../ui/text.js";
@@ -25,11 +25,11 @@ const ENTITIES = [
   ["ip", "An IP address"],
 ];
 
-/** The label and Kafka's entity type of each component of a quota entity. */
+/** The label and the name in the command's options of each component of a quota entity. */
 const COMPONENTS = /** @type {const} */ ([
-  ["user", "User", "users"],
-  ["clientId", "Client ID", "clients"],
-  ["ip", "IP address", "ips"],
+  ["user", "User", "user"],
+  ["clientId", "Client ID", "client-id"],
+  ["ip", "IP address", "ip"],
 ]);
 
 /** @param {{user?: string}} props without `user`, the dialog adds one */
@@ -99,14 +99,19 @@ export function QuotaDialog({ quota }) {
     });
     toast(set.length > 0 ? "Saved the quotas." : "Removed the quotas.");
   };
-  const command = [
-    "moldau kafka-configs --bootstrap-server localhost:9092 --alter",
-    ...components.map(
-      ([key, , type]) =>
-        `--entity-type ${type} ${fields[key] ? `--entity-name ${quote(fields[key])}` : "--entity-default"}`,
+  const entity = Object.fromEntries(
+    components.map(([key, , option]) =>
+      fields[key] ? [`--for-${option}`, fields[key]] : [`--for-default-${option}`, true],
     ),
-    set.length > 0 && `--add-config ${set.map((pair) => pair.join("=")).join(",")}`,
-    reset.length > 0 && `--delete-config ${reset.join(",")}`,
+  );
+  const command = [
+    set.length > 0 &&
+      moldau(
+        "quotas set",
+        set.map((pair) => pair.join("=")),
+        entity,
+      ),
+    reset.length > 0 && moldau("quotas delete", reset, entity),
   ];
   return h(
     ActionDialog,
@@ -114,7 +119,7 @@ export function QuotaDialog({ quota }) {
       title: quota ? "Edit the quotas" : "Set a quota",
       submit: "Save",
       disabled: set.length + reset.length === 0,
-      command: command.filter(Boolean).join(" "),
+      command: command.filter(Boolean).join(" && "),
       run,
     },
     !quota && selectField("Applies to", bind("entity"), ENTITIES),

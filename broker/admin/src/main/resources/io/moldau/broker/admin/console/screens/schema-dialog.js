@@ -106,7 +106,7 @@ export function RegisterSchemaDialog({ from }) {
       rows: 2,
       hint: "One NAME=SUBJECT:VERSION per line, for each import, $ref or Avro type of another subject.",
     }),
-    checkbox("Take a schema that differs only in the order of its declarations for the same", normalize, setNormalize),
+    checkbox("Normalize: ignore the order of declarations", normalize, setNormalize),
     div(
       { role: "status" },
       problem ? notice("info", problem) : (errorNotice(error) ?? (problems ? verdict(problems) : placeholder())),

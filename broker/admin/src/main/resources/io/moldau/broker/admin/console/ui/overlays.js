@@ -137,6 +137,10 @@ export function ActionDialog(props) {
   const { title, submit, command, run, confirm, disabled, wide, children } = shown;
   const [typed, setTyped] = useState("");
   const [error, setError] = useState(/** @type {ApiError | null} */ (null));
+  const outcome = useRef(/** @type {HTMLDivElement | null} */ (null));
+  useEffect(() => {
+    outcome.current?.scrollIntoView({ block: "nearest" });
+  }, [error]);
   // A name with control characters cannot be typed.
   const expected = confirm?.replace(/[\p{Cc}\p{Cf}]/gu, "").trim() || (confirm === undefined ? undefined : "delete");
   const isReady = !running && !disabled && (expected === undefined || typed.trim() === expected);
@@ -181,8 +185,12 @@ export function ActionDialog(props) {
             { hint: p(null, "Type ", span("mono strong", text(expected)), " to confirm.") },
           ),
         command && commandLine(command),
-        errorNotice(error),
-        unconfirmed && notice("info", `"${submit}" sends the same request again, which takes effect at most once.`),
+        (error || unconfirmed) &&
+          div(
+            { ref: outcome, class: "dialog-fields" },
+            errorNotice(error),
+            unconfirmed && notice("info", `"${submit}" sends the same request again, which takes effect at most once.`),
+          ),
         props.progress,
       ),
       footer(
