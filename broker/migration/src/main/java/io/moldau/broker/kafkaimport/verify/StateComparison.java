@@ -2,8 +2,8 @@ package io.moldau.broker.kafkaimport.verify;
 
 import io.moldau.broker.kafkaimport.ImportPlan;
 import io.moldau.broker.link.report.Findings;
-import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.TopicConfigs;
+import io.moldau.broker.quota.value.QuotaEntities;
 import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.metadata.ImportEntry;
 import io.moldau.metadata.QuotaEntity;
@@ -155,7 +155,7 @@ record StateComparison(ImportPlan plan, Admin admin, Map<String, TopicImage> top
         admin.describeClientQuotas(ClientQuotaFilter.all())
                 .entities()
                 .get()
-                .forEach((entity, values) -> here.put(SourceAccess.entityOf(entity), values));
+                .forEach((entity, values) -> here.put(QuotaEntities.of(entity), values));
         for (var entry : plan.entries(ImportEntry.Quotas.class)) {
             var kafka = new TreeMap<String, Double>();
             entry.values().forEach((key, value) -> kafka.put(key.toString(), value));

@@ -2,6 +2,7 @@ package io.moldau.broker.link.source;
 
 import io.moldau.broker.link.common.TopicAcls;
 import io.moldau.broker.link.report.Findings;
+import io.moldau.broker.quota.value.QuotaEntities;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaKey;
 import java.util.HashSet;
@@ -34,7 +35,7 @@ public final class AccessFindings {
         entities.addAll(here.keySet());
         for (var entity : entities) {
             findings.compared();
-            var name = SourceAccess.describe(entity);
+            var name = QuotaEntities.describe(entity);
             if (!here.containsKey(entity) || !there.containsKey(entity)) {
                 findings.differs(
                         here.containsKey(entity) ? "only-here" : "only-source",

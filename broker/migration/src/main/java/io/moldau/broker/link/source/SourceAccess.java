@@ -2,11 +2,10 @@ package io.moldau.broker.link.source;
 
 import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
+import io.moldau.broker.quota.value.QuotaEntities;
 import io.moldau.metadata.QuotaEntity;
-import io.moldau.metadata.QuotaEntity.Name;
 import io.moldau.metadata.QuotaKey;
 import io.moldau.proto.link.LinkedTopic;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -22,7 +21,6 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -84,7 +82,8 @@ public final class SourceAccess {
         source.get(
                         source.admin().describeClientQuotas(ClientQuotaFilter.all()).entities(),
                         "read the source's quotas")
-                .forEach((entity, values) -> quotas.put(entityOf(entity), valuesOf(values)));
+                .forEach(
+                        (entity, values) -> quotas.put(QuotaEntities.of(entity), valuesOf(values)));
         quotas.values().removeIf(Map::isEmpty);
         return quotas;
     }
@@ -94,30 +93,5 @@ public final class SourceAccess {
         values.forEach(
                 (name, value) -> QuotaKey.forName(name).ifPresent(key -> known.put(key, value)));
         return known;
-    }
-
-    public static String describe(QuotaEntity entity) {
-        var parts = new ArrayList<String>();
-        if (entity.user() != null) {
-            parts.add("user " + entity.user());
-        }
-        if (entity.clientId() != null) {
-            parts.add("client ID " + entity.clientId());
-        }
-        if (entity.ip() != null) {
-            parts.add("IP " + entity.ip());
-        }
-        return String.join(" and ", parts);
-    }
-
-    public static QuotaEntity entityOf(ClientQuotaEntity entity) {
-        return new QuotaEntity(
-                nameOf(entity, ClientQuotaEntity.USER),
-                nameOf(entity, ClientQuotaEntity.CLIENT_ID),
-                nameOf(entity, ClientQuotaEntity.IP));
-    }
-
-    private static @Nullable Name nameOf(ClientQuotaEntity entity, String type) {
-        return entity.entries().containsKey(type) ? new Name(entity.entries().get(type)) : null;
     }
 }

@@ -4,8 +4,8 @@ import io.moldau.broker.link.common.LinkContext;
 import io.moldau.broker.link.common.LinkException;
 import io.moldau.broker.link.common.TopicAcls;
 import io.moldau.broker.link.peer.PeerClient;
-import io.moldau.broker.link.source.SourceAccess;
 import io.moldau.broker.link.source.TopicConfigs;
+import io.moldau.broker.quota.value.QuotaEntities;
 import io.moldau.metadata.UserImage;
 import io.moldau.proto.link.CopiedState;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ public record OwnState(
                         .map(each ->
                                 "%s: %s"
                                         .formatted(
-                                                SourceAccess.describe(each.getKey()),
+                                                QuotaEntities.describe(each.getKey()),
                                                 new TreeMap<>(each.getValue())))
                         .sorted()
                         .toList(),
