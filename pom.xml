@@ -135,6 +135,8 @@
       <dependency><groupId>com.github.ben-manes.caffeine</groupId><artifactId>caffeine</artifactId><version>3.3.1</version></dependency>
       <!-- Command line parsing, help texts and completion. -->
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></dependency>
+      <!-- Reads and writes the YAML files of `moldau apply`, with the line of each value. -->
+      <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>3.2</version></dependency>
       <!-- Linear-time matching of the regular expressions that clients send. -->
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>1.8</version></dependency>
       <!-- Metrics in the Prometheus exposition format. -->

@@ -15,5 +15,6 @@
     <dependency><groupId>io.moldau</groupId><artifactId>broker-admin-api</artifactId></dependency>
     <dependency><groupId>io.moldau</groupId><artifactId>broker-records</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
   </dependencies>
 </project>

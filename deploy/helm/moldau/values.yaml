@@ -166,6 +166,8 @@ resources:
 jobs:
   # How long the job for topics and users waits for the cluster.
   waitSeconds: 600
+  # Whether it may apply topic settings that delete stored records, such as a lower retention.
+  deleteRecords: false
   resources:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 768Mi}

@@ -26,6 +26,9 @@ data:
   resources.json: | {{- dict "topics" .Values.topics "users" $users | toPrettyJson | nindent 4 }}
 ---
 {{- $args := list "apply" "/etc/moldau/job/resources.json" (printf "--wait=%d" (int .Values.jobs.waitSeconds)) }}
+{{- if .Values.jobs.deleteRecords }}
+{{- $args = append $args "--yes" }}
+{{- end }}
 {{- /* After maintenance, the cluster starts only when the pods are deleted, so Helm must not wait for it. */}}
 {{- if not (or .Values.maintenance (lookup "v1" "Service" .Release.Namespace (printf "%s-maintenance" $name))) }}
 {{ include "moldau.job" (dict "root" . "name" "apply" "hooks" "post-install,post-upgrade" "retries" 2 "args" $args "files" $files) }}

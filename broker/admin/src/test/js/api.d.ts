@@ -249,6 +249,10 @@ declare namespace Api {
       request: { user: string; password: string; keepMechanisms?: boolean; };
       response: Empty;
     };
+    "POST /credential-checks": {
+      request: { credentials?: Array<{ user: string; mechanism: string; storedKey?: string | null; }>; };
+      response: CredentialMatches;
+    };
     "DELETE /users/{user}": {
       request: { user: string; };
       response: Empty;
@@ -417,6 +421,16 @@ declare namespace Api {
   interface CopiedState {
     kind: string;
     ageSeconds: number | null;
+  }
+  interface CredentialMatch {
+    user: string;
+    mechanism: string;
+    salt: string;
+    iterations: number;
+    matches: boolean;
+  }
+  interface CredentialMatches {
+    credentials: Array<CredentialMatch>;
   }
   interface DeadLetterEntry {
     partition: number;

@@ -39,6 +39,7 @@ enum Library {
     PCOLLECTIONS("org.pcollections"),
     PICOCLI("picocli"),
     SLF4J("org.slf4j"),
+    SNAKEYAML("org.snakeyaml"),
     /// Java SE and the nullness annotations, which need no rule.
     JAVA("java", "javax", "org.ietf.jgss", "org.jspecify");
 

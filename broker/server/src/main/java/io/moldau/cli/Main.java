@@ -2,7 +2,6 @@ package io.moldau.cli;
 
 import io.moldau.broker.logging.Logging;
 import io.moldau.cli.admin.AclsCommand;
-import io.moldau.cli.admin.ApplyCommand;
 import io.moldau.cli.admin.ClientsCommand;
 import io.moldau.cli.admin.ClusterCommand;
 import io.moldau.cli.admin.ConfigsCommand;
@@ -12,6 +11,7 @@ import io.moldau.cli.admin.NodesCommand;
 import io.moldau.cli.admin.TopicsCommand;
 import io.moldau.cli.admin.TransactionsCommand;
 import io.moldau.cli.admin.UsersCommand;
+import io.moldau.cli.apply.ApplyCommand;
 import io.moldau.cli.backup.BackupCommand;
 import io.moldau.cli.backup.RestoreCommand;
 import io.moldau.cli.balance.BalanceCommand;

@@ -98,7 +98,8 @@ class ChartPodsIT {
             nodes.add(pods.startNode(three, ordinal));
         }
         nodes.forEach(ProcessPod::awaitProbes);
-        assertThat(apply.awaitExit(0)).contains("Created the topic orders", "Added 3 ACLs");
+        assertThat(apply.awaitExit(0))
+                .contains("Created the topic orders", "Added the ACL that allows");
 
         useTheClusterFromOutside();
         tierAndBackUp(

@@ -35,6 +35,7 @@ class SecurityDocumentIT {
                 withTestPort(blocks(document, "properties").getFirst())
                         + "cluster.listen=127.0.0.1:%s%nadmin.listen=none%n"
                                 .formatted(FreePorts.next()));
+        Files.writeString(directory.resolve("edu.yaml"), blocks(document, "yaml").getFirst());
         Files.createSymbolicLink(directory.resolve("moldau"), CHECKOUT.resolve("moldau"));
         broker = shell(blocks.get(0).replace("\nmoldau", "\nexec moldau"), "broker.log");
         Awaitility.await()
@@ -70,17 +71,18 @@ class SecurityDocumentIT {
         var denied = runCommands(asUserEdu(blocks.get(2).replace("edu-greetings", "payroll")));
         var unauthenticated = runCommands("moldau topics list");
 
-        assertThat(created).contains("Added edu.").contains("Allowed");
+        assertThat(created).contains("Created the user edu.", "Added the ACL that allows All");
         assertThat(allowed).isEmpty();
         assertThat(denied).isNotEmpty();
         assertThat(unauthenticated).startsWith("moldau: ");
-        assertThat(brokerLog() + created + denied).doesNotContain("admins-own", "edus-own");
+        assertThat(brokerLog() + created + denied)
+                .doesNotContain(
+                        "admins-own", Files.readString(directory.resolve("edu.password")).strip());
     }
 
-    /// Simulates the document's second terminal, in which the variables are still set and the user
-    /// edu enters a different password.
+    /// Simulates the document's second terminal, in which the variables are still set.
     private static String asUserEdu(String commands) {
-        return "export MOLDAU_TRUST=trusted.pem MOLDAU_USER_PASSWORD=edus-own\n" + commands;
+        return "export MOLDAU_TRUST=trusted.pem\n" + commands;
     }
 
     private String runCommands(String commands) throws Exception {
@@ -96,7 +98,6 @@ class SecurityDocumentIT {
         environment.put("MOLDAU_BOOTSTRAP", "localhost:" + port);
         environment.put("MOLDAU_ADMIN_PASSWORD", "admins-own");
         environment.put("MOLDAU_USER_PASSWORD", "admins-own");
-        environment.put("MOLDAU_PASSWORD", "edus-own");
         return builder.redirectErrorStream(true)
                 .redirectOutput(directory.resolve(output).toFile())
                 .start();

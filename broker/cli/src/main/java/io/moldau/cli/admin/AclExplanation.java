@@ -9,7 +9,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 
 /// Explains an authorization result: the ACL that decided it, or the ACL that is missing.
-record AclExplanation(AuthorizationRequest request, AuthorizationResult result) {
+public record AclExplanation(AuthorizationRequest request, AuthorizationResult result) {
     String summary() {
         var resource = request.resource();
         var pattern = new ResourcePattern(resource.type(), resource.name(), PatternType.LITERAL);
@@ -42,7 +42,7 @@ record AclExplanation(AuthorizationRequest request, AuthorizationResult result) 
         };
     }
 
-    static String describe(AclBinding acl) {
+    public static String describe(AclBinding acl) {
         return "%s to %s on %s%s"
                 .formatted(
                         AclOptions.displayName(acl.entry().operation()),

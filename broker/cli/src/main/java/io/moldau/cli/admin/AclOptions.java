@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 
 /// The command-line options for ACLs, and their display names. Operations and resource types are
 /// spelled as in Kafka's documentation, such as `DescribeConfigs`.
-final class AclOptions {
+public final class AclOptions {
     private AclOptions() {}
 
     /// The options that select a resource.
@@ -75,7 +75,7 @@ final class AclOptions {
             return resources;
         }
 
-        static void add(List<Resource> resources, ResourceType type, String name) {
+        private static void add(List<Resource> resources, ResourceType type, String name) {
             if (name != null) {
                 resources.add(new Resource(type, name));
             }
@@ -187,11 +187,11 @@ final class AclOptions {
         }
     }
 
-    static String principal(String name) {
+    public static String principal(String name) {
         return name.indexOf(':') < 0 ? "User:" + name : name;
     }
 
-    static AclOperation operation(String name) {
+    public static AclOperation operation(String name) {
         return Arrays.stream(AclOperation.values())
                 .filter(operation -> operation.code() > AclOperation.ANY.code())
                 .filter(operation ->
@@ -202,7 +202,7 @@ final class AclOptions {
     }
 
     /// Converts `DESCRIBE_CONFIGS` to `DescribeConfigs`.
-    static String displayName(Enum<?> constant) {
+    public static String displayName(Enum<?> constant) {
         return Arrays.stream(constant.name().split("_"))
                 .map(part -> part.charAt(0) + part.substring(1).toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining());

@@ -13,11 +13,12 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /// Removes the replicas that reassignments are adding from topic descriptions, so that a moving
 /// partition does not appear to be under-replicated.
-final class AddingReplicas {
+public final class AddingReplicas {
     private AddingReplicas() {}
 
     /// Returns the topics unchanged if the client may not list reassignments.
-    static Collection<TopicDescription> removeFrom(Collection<TopicDescription> topics, Admin admin)
+    public static Collection<TopicDescription> removeFrom(
+            Collection<TopicDescription> topics, Admin admin)
             throws ExecutionException, InterruptedException {
         if (topics.stream()
                 .flatMap(topic -> topic.partitions().stream())

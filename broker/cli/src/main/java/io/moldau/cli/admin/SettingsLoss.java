@@ -62,7 +62,7 @@ public record SettingsLoss(Admin admin, Diagnostics diagnostics) {
     }
 
     /// Returns a notice for a new topic whose `retention.ms` was probably meant in another unit.
-    static Optional<String> shortRetention(Map<String, String> settings) {
+    public static Optional<String> shortRetention(Map<String, String> settings) {
         return Optional.ofNullable(settings.get(TopicConfig.RETENTION_MS_CONFIG))
                 .map(String::strip)
                 .filter(value -> value.matches("[0-9]{1,5}"))

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class UsersCommand extends CommandGroup {
     /// A new user gets both mechanisms, so that any SCRAM client can authenticate.
-    static final List<ScramMechanism> ALL_MECHANISMS =
+    public static final List<ScramMechanism> ALL_MECHANISMS =
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
     /// Returns an empty list if the user does not exist.

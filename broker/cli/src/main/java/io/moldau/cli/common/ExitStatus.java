@@ -19,7 +19,7 @@ public final class ExitStatus {
     /// `cluster health`: the cluster rejects some reads or writes.
     public static final int UNAVAILABLE = 10;
 
-    /// `link verify`, `cluster check` and `schemas validate`: nothing wrong was found, but
+    /// `apply`, `link verify`, `cluster check` and `schemas validate`: nothing wrong was found, but
     /// something could not be checked. `chaos soak`: the run was too short.
     public static final int UNCHECKED = 11;
 
@@ -29,6 +29,9 @@ public final class ExitStatus {
 
     /// `cluster check`: a check has failed.
     public static final int NOT_READY = 13;
+
+    /// `apply --check`: the cluster differs from the files.
+    public static final int DRIFT = 14;
 
     private ExitStatus() {}
 }

@@ -2,8 +2,10 @@ package io.moldau.cli.endpoint;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.moldau.broker.admin.json.JsonReader;
 import io.moldau.broker.admin.json.JsonType;
+import io.moldau.broker.admin.json.JsonWriter;
 import io.moldau.broker.admin.model.ApiError;
 import io.moldau.broker.admin.model.Empty;
 import io.moldau.broker.admin.model.Page;
@@ -161,6 +163,27 @@ final class AdminApiClient {
         return route.readResponse(sendToListener(node, "GET", target, true));
     }
 
+    /// Sends a POST request that changes nothing to the Kafka listeners, until one accepts it.
+    /// Nodes of the previous release may lack the route.
+    <Q, S> S postToListener(ApiRoute<Q, S> route, Q request) throws Exception {
+        var page =
+                PageRequest.newBuilder()
+                        .setMethod("POST")
+                        .setTarget(RequestBinding.target(route, request))
+                        .setBody(
+                                ByteString.copyFromUtf8(JsonWriter.write(route.request(), request)))
+                        .build();
+        Exception failure = CliException.failure("No node of the cluster is alive.");
+        for (var node : admin.describeCluster().nodes().get()) {
+            try {
+                return route.readResponse(sendToListener(node, page));
+            } catch (RejectedException | CliException rejected) {
+                failure = rejected;
+            }
+        }
+        throw failure;
+    }
+
     /// Sends a DELETE request once, to the endpoint of the last successful [#call], which is known
     /// to belong to this cluster.
     <Q, S> S delete(ApiRoute<Q, S> route, Q request) throws Exception {
@@ -194,6 +217,10 @@ final class AdminApiClient {
                         .setTarget(target)
                         .setThisNodeOnly(isForThisNodeOnly)
                         .build();
+        return sendToListener(node, request);
+    }
+
+    private byte[] sendToListener(Node node, PageRequest request) throws RejectedException {
         var response =
                 listeners
                         .callApi(node, request)

@@ -84,6 +84,12 @@ public final class ListenerRegistry implements RegistryTransport {
         return known;
     }
 
+    /// Returns true if no node has a registry, as opposed to one that rejects this client.
+    public boolean isAbsent() {
+        return request(page("GET", "schemas/types", null), System.nanoTime() + TIMEOUT.toNanos())
+                .is(ApiError.NO_REGISTRY);
+    }
+
     @Override
     public Response send(String method, String path, @Nullable String body, long deadlineNanos) {
         return toResponse(request(page(method, path, body), deadlineNanos));

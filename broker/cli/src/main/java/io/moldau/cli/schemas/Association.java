@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @param part `key` or `value`
 @NullMarked
-record Association(
+public record Association(
         String topic,
         String part,
         String namespace,

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of Confluent's API to any registry.
 @NullMarked
-record RegistryClient(RegistryTransport transport) {
-    static String segment(String subject) {
+public record RegistryClient(RegistryTransport transport) {
+    public static String segment(String subject) {
         return URLEncoder.encode(subject, UTF_8).replace("+", "%20");
     }
 
-    static int number(@Nullable Object value) {
+    public static int number(@Nullable Object value) {
         if (value instanceof Long number && number == number.intValue()) {
             return number.intValue();
         }
@@ -29,7 +29,8 @@ record RegistryClient(RegistryTransport transport) {
                 "A schema registry has given %s for an id or a version.".formatted(quote(value)));
     }
 
-    RegistryTransport.Response request(String method, String path, @Nullable Map<String, ?> body) {
+    public RegistryTransport.Response request(
+            String method, String path, @Nullable Map<String, ?> body) {
         return transport.send(
                 method,
                 path,
@@ -40,12 +41,12 @@ record RegistryClient(RegistryTransport transport) {
     /// Returns the JSON of the response.
     ///
     /// @throws CliException with the registry's message
-    Object send(String method, String path, @Nullable Map<String, ?> body) {
+    public Object send(String method, String path, @Nullable Map<String, ?> body) {
         return successOf(request(method, path, body));
     }
 
     /// Returns empty if the registry lacks the resource.
-    Optional<Object> find(String path) {
+    public Optional<Object> find(String path) {
         var response = request("GET", path, null);
         return response.isNotFound() ? Optional.empty() : Optional.of(successOf(response));
     }

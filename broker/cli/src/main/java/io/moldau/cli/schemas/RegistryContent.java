@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// @param maxIds the highest ID that each context is known to have assigned
 /// @param leftOut why something of the registry is not here, by its name
 @NullMarked
-record RegistryContent(
+public record RegistryContent(
         NavigableMap<Name, Entry> versions,
         Map<String, Map<String, Object>> configs,
         Map<String, String> modes,
@@ -37,9 +37,9 @@ record RegistryContent(
     /// Its settings apply to all contexts.
     static final String ROOT = ":.__GLOBAL:";
 
-    static final List<String> CONTRACT_FIELDS = List.of("metadata", "ruleSet");
+    public static final List<String> CONTRACT_FIELDS = List.of("metadata", "ruleSet");
 
-    private static final Set<String> SETTINGS =
+    public static final Set<String> SETTINGS =
             Set.of(
                     "compatibility",
                     "normalize",
@@ -54,7 +54,7 @@ record RegistryContent(
                     "defaultRuleSet",
                     "overrideRuleSet");
 
-    record Name(String subject, int version) implements Comparable<Name> {
+    public record Name(String subject, int version) implements Comparable<Name> {
         @Override
         public int compareTo(Name other) {
             int order = subject.compareTo(other.subject);
@@ -69,7 +69,7 @@ record RegistryContent(
 
     /// @param schema the fields that define the schema: its type, text, references and any data
     ///   contract
-    record Entry(
+    public record Entry(
             Name name,
             int id,
             @Nullable String guid,
@@ -116,7 +116,7 @@ record RegistryContent(
         }
     }
 
-    RegistryContent() {
+    public RegistryContent() {
         this(
                 new TreeMap<>(),
                 new TreeMap<>(),
@@ -126,12 +126,12 @@ record RegistryContent(
                 new TreeMap<>());
     }
 
-    static boolean isContext(String name) {
+    public static boolean isContext(String name) {
         return Subjects.context(name).equals(name);
     }
 
     /// Returns metadata, a rule set or a rule without the members that some registries omit.
-    private static Object withoutDefaults(Object json) {
+    public static Object withoutDefaults(Object json) {
         if (json instanceof List<?> rules) {
             return rules.stream().map(RegistryContent::withoutDefaults).toList();
         }
@@ -155,7 +155,7 @@ record RegistryContent(
     }
 
     /// Returns the versions that a schema refers to, by the names that it gives them.
-    SequencedMap<String, Name> referencesOf(Entry entry) {
+    public SequencedMap<String, Name> referencesOf(Entry entry) {
         var references = new LinkedHashMap<String, Name>();
         for (var each : (List<?>) entry.schema().getOrDefault("references", List.of())) {
             var json = (Map<?, ?>) each;
@@ -174,7 +174,7 @@ record RegistryContent(
         return references;
     }
 
-    private static String qualify(String parent, String subject) {
+    public static String qualify(String parent, String subject) {
         var name = subject.replaceFirst("^:\\.:", "");
         return Subjects.context(name).isEmpty() ? Subjects.context(parent) + name : name;
     }
@@ -232,7 +232,7 @@ record RegistryContent(
         return configs.getOrDefault(name, Map.of());
     }
 
-    boolean isAlias(String subject) {
+    public boolean isAlias(String subject) {
         return configOf(subject).containsKey("alias");
     }
 
@@ -273,7 +273,7 @@ record RegistryContent(
     }
 
     /// @param json as the API returns it, or as `_schemas` has it
-    void putConfig(String subject, Map<?, ?> json) {
+    public void putConfig(String subject, Map<?, ?> json) {
         var config = new TreeMap<String, Object>();
         json.forEach((field, value) -> {
             var name = field.equals("compatibilityLevel") ? "compatibility" : field.toString();

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the subjects of a registry through its API, with the versions that are soft deleted.
 @NullMarked
-record RegistryReader(RegistryClient client, ProgressLine progress) {
+public record RegistryReader(RegistryClient client, ProgressLine progress) {
     private static final int PAGE_SIZE = 2_000;
 
     /// The schemas of a page must fit into a response.
     private static final int SCHEMAS_PAGE_SIZE = 50;
 
     /// Some registries ignore the page, and return all subjects each time.
-    Set<String> subjects() {
+    public Set<String> subjects() {
         var subjects = new TreeSet<String>();
         for (int offset = 0, known = -1; subjects.size() > known; ) {
             known = subjects.size();
@@ -77,7 +77,7 @@ record RegistryReader(RegistryClient client, ProgressLine progress) {
         return read(subjects, contexts, content);
     }
 
-    RegistryContent read(Collection<String> subjects, Collection<String> contexts) {
+    public RegistryContent read(Collection<String> subjects, Collection<String> contexts) {
         return read(subjects, contexts, new RegistryContent());
     }
 

@@ -64,6 +64,15 @@ class StandbyWritesTest {
     }
 
     @Test
+    void applyNamesThePrimaryWithoutWaitingAndCanCheck(@TempDir Path directory) throws Exception {
+        var file = Files.writeString(directory.resolve("a.yaml"), "topics: [{name: orders}]");
+
+        assertThat(standby.failure("apply --wait 1h " + file))
+                .contains("Apply the files to the primary", explanation());
+        assertThat(standby.run("apply --check --format json " + file)).contains("[]");
+    }
+
+    @Test
     void producerOfAnAdministratorGetsTheExplanationAndDoesNotRetry() {
         try (var producer = standby.producer(LinkNode.ADMINISTRATOR)) {
             assertThatThrownBy(() -> LinkNode.send(producer, "orders", "b"))

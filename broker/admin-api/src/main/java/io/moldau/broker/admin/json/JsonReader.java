@@ -2,7 +2,6 @@ package io.moldau.broker.admin.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -39,59 +38,6 @@ public final class JsonReader {
                 json,
                 true,
                 valuesMax);
-    }
-
-    /// Reads a file that a user has written. Unknown and repeated fields are rejected, and a
-    /// message names its line.
-    public static Object readFile(JsonType.Struct type, byte[] json) {
-        try (var in = FACTORY.createParser(json)) {
-            try {
-                in.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION).nextToken();
-                var value =
-                        in.hasToken(JsonToken.START_OBJECT)
-                                ? type.create(
-                                        new JsonReader(in, true, Long.MAX_VALUE).fields("", type))
-                                : null;
-                if (value == null || in.nextToken() != null) {
-                    throw new InvalidJsonException("The file must be one JSON object.");
-                }
-                return value;
-            } catch (InvalidJsonException invalid) {
-                throw new InvalidJsonException(
-                        "Line %s: %s"
-                                .formatted(
-                                        Math.max(1, in.currentTokenLocation().getLineNr()),
-                                        invalid.getMessage()));
-            } catch (JsonProcessingException malformed) {
-                var location =
-                        malformed.getLocation() == null
-                                ? in.currentLocation()
-                                : malformed.getLocation();
-                throw new InvalidJsonException(
-                        "Line %s, column %s: %s"
-                                .formatted(
-                                        location.getLineNr(),
-                                        location.getColumnNr(),
-                                        describe(malformed)));
-            }
-        } catch (IOException _) {
-            throw new InvalidJsonException(
-                    "The text is not UTF-8, UTF-16 or UTF-32. Save the file as UTF-8.");
-        }
-    }
-
-    /// The parser's own message may quote a value.
-    private static String describe(JsonProcessingException malformed) {
-        var reason = malformed.getOriginalMessage();
-        if (reason.startsWith("Duplicate field")) {
-            return reason + "; remove one of them.";
-        }
-        if (reason.contains("end-of-input")) {
-            return "The JSON is incomplete; close its strings, arrays and objects.";
-        }
-        return reason.contains("UTF-8")
-                ? "The text is not JSON in UTF-8. Save the file as UTF-8, with plain quotes and spaces."
-                : "The text is not JSON, which has double quotes, no comments, and commas only between items.";
     }
 
     private static @Nullable Object[] readFields(

@@ -34,6 +34,28 @@ public final class AccessModel {
         }
     }
 
+    /// @param mechanism such as `SCRAM-SHA-512`
+    /// @param storedKey the StoredKey (RFC 5802) of the expected password in Base64; null to learn
+    ///   the salt first
+    public record CredentialCheck(String user, String mechanism, @Nullable String storedKey) {
+        @Override
+        public String toString() {
+            return "CredentialCheck[user=" + user + "]";
+        }
+    }
+
+    /// @param credentials at most 1,000, each once
+    public record CredentialChecks(List<CredentialCheck> credentials) {
+        public static final int ITEMS_MAX = 1_000;
+    }
+
+    /// @param salt in Base64
+    public record CredentialMatch(
+            String user, String mechanism, String salt, int iterations, boolean matches) {}
+
+    /// @param credentials those of the request that exist
+    public record CredentialMatches(List<CredentialMatch> credentials) {}
+
     /// @param principal such as `User:edu`
     /// @param host `*`, an IP address or a CIDR range
     /// @param resourceName `kafka-cluster` for the cluster

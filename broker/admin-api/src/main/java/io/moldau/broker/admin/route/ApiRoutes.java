@@ -15,6 +15,8 @@ import io.moldau.broker.admin.json.JsonType;
 import io.moldau.broker.admin.model.AccessModel.AclDecision;
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.AlterQuotaRequest;
+import io.moldau.broker.admin.model.AccessModel.CredentialChecks;
+import io.moldau.broker.admin.model.AccessModel.CredentialMatches;
 import io.moldau.broker.admin.model.AccessModel.Denial;
 import io.moldau.broker.admin.model.AccessModel.ExplainAclRequest;
 import io.moldau.broker.admin.model.AccessModel.Quota;
@@ -417,6 +419,10 @@ public final class ApiRoutes {
     public static final ApiRoute<SetPasswordRequest, Empty> SET_PASSWORD =
             route("PUT /users/{user}", SetPasswordRequest.class, Empty.class)
                     .summary("Creates a user or changes the password")
+                    .requires(onCluster(ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS));
+    public static final ApiRoute<CredentialChecks, CredentialMatches> CHECK_CREDENTIALS =
+            route("POST /credential-checks", CredentialChecks.class, CredentialMatches.class)
+                    .summary("Compares SCRAM credentials with the keys of expected passwords")
                     .requires(onCluster(ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS));
     public static final ApiRoute<UserRequest, Empty> DELETE_USER =
             route("DELETE /users/{user}", UserRequest.class, Empty.class)

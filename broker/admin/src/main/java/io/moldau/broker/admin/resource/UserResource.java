@@ -2,6 +2,9 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.model.AccessModel.CredentialChecks;
+import io.moldau.broker.admin.model.AccessModel.CredentialMatch;
+import io.moldau.broker.admin.model.AccessModel.CredentialMatches;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.AccessModel.UserRequest;
 import io.moldau.broker.admin.model.AccessModel.UserSummary;
@@ -11,10 +14,14 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.api.security.SaltedPasswords;
 import io.moldau.metadata.SaltedCredential;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -32,6 +39,7 @@ final class UserResource {
     static void register(ApiHandlers handlers) {
         handlers.on(ApiRoutes.USERS, UserResource::list);
         handlers.onChange(ApiRoutes.SET_PASSWORD, UserResource::setPassword);
+        handlers.on(ApiRoutes.CHECK_CREDENTIALS, UserResource::check);
         handlers.onChange(ApiRoutes.DELETE_USER, UserResource::delete);
     }
 
@@ -43,6 +51,47 @@ final class UserResource {
             users.add(new UserSummary(user.name(), mechanisms.sorted().toList(), user.admin()));
         }
         return Pages.of(UserSummary.class, users, query, Comparator.comparing(UserSummary::name));
+    }
+
+    /// Only a caller that may replace a password may test it. The caller derives the keys, so the
+    /// node neither sees a password nor spends time on one.
+    private static CredentialMatches check(ApiCall call, CredentialChecks request) {
+        var checks = request.credentials();
+        if (checks.size() > CredentialChecks.ITEMS_MAX
+                || checks.stream()
+                                .map(each -> List.of(each.user(), each.mechanism()))
+                                .distinct()
+                                .count()
+                        < checks.size()) {
+            throw ApiException.invalid(
+                    "A request can name at most %s credentials, each once."
+                            .formatted(CredentialChecks.ITEMS_MAX));
+        }
+        var base64 = Base64.getEncoder();
+        var matches = new ArrayList<CredentialMatch>();
+        for (var check : checks) {
+            var user = call.image().user(check.user());
+            var stored =
+                    user == null
+                            ? null
+                            : user.credentials()
+                                    .get(ScramMechanism.fromMechanismName(check.mechanism()));
+            if (stored != null) {
+                var expected =
+                        Objects.requireNonNullElse(check.storedKey(), "")
+                                .getBytes(StandardCharsets.UTF_8);
+                matches.add(
+                        new CredentialMatch(
+                                check.user(),
+                                check.mechanism(),
+                                base64.encodeToString(stored.salt().toByteArray()),
+                                stored.iterations(),
+                                MessageDigest.isEqual(
+                                        base64.encode(stored.storedKey().toByteArray()),
+                                        expected)));
+            }
+        }
+        return new CredentialMatches(matches);
     }
 
     private static void setPassword(ApiCall call, SetPasswordRequest request) {

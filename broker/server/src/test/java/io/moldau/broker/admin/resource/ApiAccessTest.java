@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.admin.model.AccessModel.AclEntry;
 import io.moldau.broker.admin.model.AccessModel.AlterQuotaRequest;
+import io.moldau.broker.admin.model.AccessModel.CredentialCheck;
+import io.moldau.broker.admin.model.AccessModel.CredentialChecks;
 import io.moldau.broker.admin.model.AccessModel.ExplainAclRequest;
 import io.moldau.broker.admin.model.AccessModel.SetPasswordRequest;
 import io.moldau.broker.admin.model.AccessModel.UserRequest;
@@ -195,6 +197,12 @@ class ApiAccessTest {
                             ApiRoutes.ABORT_TRANSACTION,
                             new TransactionRequest("secret-transaction", null)),
                     new Sample<>(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("new", "new")),
+                    new Sample<>(
+                            ApiRoutes.CHECK_CREDENTIALS,
+                            new CredentialChecks(
+                                    List.of(
+                                            new CredentialCheck(
+                                                    "secret-user", "SCRAM-SHA-512", null)))),
                     new Sample<>(ApiRoutes.DELETE_USER, new UserRequest("secret-user")),
                     new Sample<>(
                             ApiRoutes.CREATE_ACL,

@@ -1,4 +1,4 @@
-package io.moldau.cli.admin;
+package io.moldau.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,8 +56,10 @@ class ApplyCommandTest {
         var json =
                 "{'topics': [{'name': 'once', 'partitions': 2, 'config': {'retention.ms': '1h'}}]}";
 
-        assertThat(apply(json).assertSuccess()).isEqualTo("Created the topic once.\n");
-        assertThat(apply(json).assertSuccess()).isEmpty();
+        assertThat(apply(json).assertSuccess())
+                .containsPattern("topic +once +changed +Created the topic once.");
+        assertThat(apply(json).assertSuccess())
+                .isEqualTo("The cluster matches the files. Nothing was changed.\n");
         assertThat(run("topics describe once").text()).contains("retention.ms=3600000");
     }
 
@@ -90,14 +92,14 @@ class ApplyCommandTest {
 
         var output = run("apply --dry-run " + resources).assertSuccess();
 
-        assertThat(output.lines())
-                .containsExactly(
+        assertThat(output)
+                .containsSubsequence(
                         "Would create the topic unborn.",
-                        "Would add 1 partition to planned, so keys would map to other partitions.",
-                        "Would set segment.ms of planned to 60000 (now 604800000).",
+                        "Would add 1 partition to planned, so keys map to other partitions.",
+                        "Would set segment.ms of planned to 60000 (from 604800000).",
                         "Would add the ACL that allows Read to User:planner on topic planned.",
                         "Would create the user planner.",
-                        "Would set retention.ms of planned to 3600000 (now 86400000), which deletes records older than 60 min.",
+                        "Would set retention.ms of planned to 3600000 (from 86400000). Retention then deletes records older than 60 min.",
                         "Would remove the ACL that allows Write to User:planner on topic planned.",
                         "Dry run: 5 changes and 2 removals. Nothing was changed.");
         assertThat(state.stream().map(line -> run(line).text())).isEqualTo(before);
@@ -189,9 +191,9 @@ class ApplyCommandTest {
                     {'name': 'user:a'}                                           | Write 'a'
                     {'name': 'a '}                                               | ends with a space
                     {'name': 'a', 'acls': [{'topic': 't*', 'operations': ['All']}]} | is a pattern
-                    {'name': 'a', 'name': 'b'}                                   | Duplicate field 'name'
-                    ~{'name': 'a'},~                                             | Line 3, column 1: The text is not JSON
-                    ~{'name': 'a', 'acls': 1}                                    | Line 2: 'acls' must be an array
+                    {'name': 'a', 'name': 'b'}                                   | The field 'name' is also in line 1
+                    ~{'name': 'a'},~                                             | line 3: The text at column 1 is not JSON
+                    ~{'name': 'a', 'acls': 1}                                    | line 2: 'acls' must be a list
                     {'name': 'a'}, {'name': 'a'}                                 | listed twice
                     {'name': 'ü', 'passwordFile': 'password'}                    | only ASCII
                     {'name': 'a', 'passwordFile': 'missing'}                     | There is no file
@@ -231,9 +233,10 @@ class ApplyCommandTest {
         assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
         assertThat(result.text())
                 .contains(
-                        "Could not apply the topic bad. ",
+                        "Could not apply the topic bad (%s, line 1). "
+                                .formatted(directory.resolve("resources.json")),
                         "Created the topic after.",
-                        "Removed 1 ACL for User:former.");
+                        "Removed the ACL that allows Read to User:former on topic orders.");
     }
 
     @Test
@@ -251,6 +254,17 @@ class ApplyCommandTest {
                         "[{'type':'topic','name':'new','result':'changed','message':'Createdthetopicnew.'}",
                         "'name':'larger','result':'kept'",
                         "'name':'a/b','result':'failed'");
+    }
+
+    @Test
+    void aRunAfterAnInterruptionCompletesIt() throws IOException {
+        run("topics create begun -p 1").assertSuccess();
+        run("acls allow --principal resumed --operation Read,Alter --topic begun").assertSuccess();
+        var json =
+                "{'owns': ['begun', 'resumed'], 'topics': [{'name': 'begun', 'partitions': 2}], 'users': [{'name': 'resumed', 'passwordFile': 'password', 'acls': [{'topic': 'begun', 'operations': ['Read']}]}]}";
+
+        assertThat(apply(json).assertSuccess()).contains("Made 3 changes.");
+        assertThat(apply(json).assertSuccess()).startsWith("The cluster matches");
     }
 
     @Test
