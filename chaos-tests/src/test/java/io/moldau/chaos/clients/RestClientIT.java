@@ -76,16 +76,20 @@ class RestClientIT {
     }
 
     private static BrokerProcess startSecuredNode() {
-        var launch = AcceptanceSupport.launch("rest-client");
+        var plain = AcceptanceSupport.launch("rest-client");
+        var environment = Map.of("MOLDAU_ADMIN_PASSWORD", PASSWORD);
         return BrokerProcess.start(
-                launch.withOverrides(
+                BrokerProcess.Launch.bare(
+                                plain.executable(), plain.home(), plain.port(), environment)
+                        .withOverrides(
                                 RestProducer.SETTING,
                                 "schema.registry.listen=127.0.0.1:0",
-                                "listeners=SASL_PLAINTEXT://127.0.0.1:" + launch.port(),
+                                "listeners=SASL_PLAINTEXT://127.0.0.1:" + plain.port(),
                                 "sasl.enabled.mechanisms=SCRAM-SHA-512",
                                 "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                        .withArguments("--data", plain.home().resolve("data").toString())
                         .withArguments("--admin-user", "root")
-                        .withEnvironment(Map.of("MOLDAU_ADMIN_PASSWORD", PASSWORD)));
+                        .withLogCheck());
     }
 
     private static TestClients asRoot(BrokerProcess node) {

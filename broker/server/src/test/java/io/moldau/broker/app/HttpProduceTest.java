@@ -251,6 +251,29 @@ class HttpProduceTest {
     }
 
     @Test
+    void anotherRegistryIsReadButGetsNoNewSchema() {
+        int id = RegistryTestClient.of(nodes.node(1)).add("remote-value", "'int'", "");
+        var settings = new HashMap<>(RestTestClient.ENABLED);
+        settings.put("schema.registry.url", nodes.node(1).schemaRegistryUrl().orElseThrow());
+        try (var other = TestNodes.withApi(directory.resolve("other"), 1, settings)) {
+            var client = RestTestClient.of(other.node(1));
+            var byText = "{'value_schema':'\\'%s\\'','records':[{'value':1}]}";
+
+            assertThat(
+                            List.of(
+                                    client.v2("avro", "remote", byText.formatted("int")),
+                                    client.v3("remote", "{'value':{'data':1}}"),
+                                    client.v3(
+                                            "remote",
+                                            "{'value':{'data':1,'schema_id':" + id + "}}")))
+                    .allMatch(
+                            response -> response.startsWith("200 ") && schemaIdIn(response) == id);
+            assertThat(client.v2("avro", "remote", byText.formatted("long")))
+                    .contains("42207", "Register it first");
+        }
+    }
+
+    @Test
     void protobufUsesTheFirstMessageType() {
         var schema = quoted("syntax='proto3'; package p; message A { int64 n = 1; } message B {}");
 

@@ -39,7 +39,7 @@ public final class RestServer implements HttpService {
                     /* message= */ Duration.ofMinutes(2),
                     /* handler= */ Duration.ofSeconds(60));
 
-    private static final long DRAIN_TIMEOUT_MS = 5_000;
+    private static final long DRAIN_TIMEOUT_MS = 2_500;
     private static final Map<String, String> V2_HEADERS = headers("application/vnd.kafka.v2+json");
     private static final Map<String, String> JSON_HEADERS = headers("application/json");
 
@@ -81,10 +81,15 @@ public final class RestServer implements HttpService {
     /// records are stored.
     public void drain() throws InterruptedException {
         isStopping = true;
+        awaitRequests();
+        backend.producer().stop();
+        awaitRequests();
+    }
+
+    private void awaitRequests() throws InterruptedException {
         if (running.tryAcquire(Integer.MAX_VALUE, DRAIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
             running.release(Integer.MAX_VALUE);
         }
-        backend.producer().stop();
     }
 
     @Override

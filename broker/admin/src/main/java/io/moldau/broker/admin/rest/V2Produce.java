@@ -19,10 +19,12 @@ import org.jspecify.annotations.Nullable;
 /// cannot be encoded, none is sent.
 @NullMarked
 final class V2Produce {
-    /// Confluent's client for Node.js sends the same body as v1.
+    /// Confluent's client for Node.js sends the same body with the content types of v1.
     private static final Pattern CONTENT_TYPE =
             Pattern.compile(
                     "application/vnd\\.kafka\\.(binary|json|avro|jsonschema|protobuf)\\.v[12]\\+json");
+
+    private static final String V1_BINARY = "application/vnd.kafka.v1+json";
 
     private static final List<String> FIELDS =
             List.of("records", "key_schema", "key_schema_id", "value_schema", "value_schema_id");
@@ -98,6 +100,9 @@ final class V2Produce {
 
     /// @param mediaType in lower case, without parameters
     static DataType typeOf(String mediaType) {
+        if (mediaType.equals(V1_BINARY)) {
+            return DataType.BINARY;
+        }
         var matcher = CONTENT_TYPE.matcher(mediaType);
         if (!matcher.matches()) {
             throw new RestException(
