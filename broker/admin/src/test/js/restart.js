@@ -30,7 +30,7 @@ step("a node that is down is not called healthy, and the page recovers", async (
 step("a change from the page that was opened before the restart is sent once", async () => {
   /** @type {number[]} */
   const statuses = [];
-  page.on("response", (response) => response.request().method() === "POST" && statuses.push(response.status()));
+  page.on("response", (response) => response.url().endsWith("/records") && statuses.push(response.status()));
   await open("topics/orders/records");
   await press("Produce");
   await fill({ Value: "after the restart" });
@@ -44,7 +44,7 @@ step("a change whose connection closes before the response is made once", async 
   const proxy = createServer((incoming, outgoing) => {
     const { method, headers } = incoming;
     const forwarded = request(setting("CONSOLE_URL") + incoming.url, { method, headers }, (response) => {
-      if (method === "POST" && ++changes === 1) {
+      if (method === "POST" && incoming.url?.endsWith("/records") && ++changes === 1) {
         response.resume();
         incoming.socket.destroy();
       } else {
