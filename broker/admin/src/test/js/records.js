@@ -37,7 +37,9 @@ step("records are filtered by whether they decode", async () => {
   await page.getByRole("link", { name: "List the records that do not decode" }).click();
   await shows(/^1 record · searched 4 records/);
   assert.ok(await page.getByLabel("Does not decode").isChecked());
-  assert.match(await records.innerText(), /values are JSON, and this one is not/);
+  assert.match(await records.innerText(), /Not decoded\s+<b>oops/);
+  await records.getByRole("button").click();
+  await shows("values are JSON, and this one is not");
   await shows(/^moldau consume orders .*--undecodable/);
   await inspect("records-undecodable");
   await page.getByLabel("Does not decode").uncheck();

@@ -28,11 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleRecordsIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final Map<String, String> FREQUENT_COMPACTION =
+            Map.of("log.cleaner.backoff.ms", "200", "log.retention.check.interval.ms", "200");
 
     @Test
     void listsOfRecordsAreCurrentAndAPoisonRecordIsShown(@TempDir Path directory) throws Exception {
         var script = BrowserScript.named("records.js");
-        try (var nodes = TestNodes.withApi(directory, 1, Map.of("log.cleaner.backoff.ms", "200"));
+        try (var nodes = TestNodes.withApi(directory, 1, FREQUENT_COMPACTION);
                 var payer =
                         nodes.clients()
                                 .with("transactional.id", "payer")
@@ -101,7 +103,7 @@ class ConsoleRecordsIT {
             nodes.clients().createTopic("notes", 1);
             send(nodes.clients(), "notes", 0, "successor");
         } else if (line.equals("compact prices")) {
-            commands.run("configs set topic prices max.compaction.lag.ms=1");
+            commands.run("configs set topic prices segment.ms=1 max.compaction.lag.ms=1");
         } else if (line.equals("begin a transaction")) {
             payer.initTransactions();
             payer.beginTransaction();

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.admin.model.LagModel.LagExplanation;
 import io.moldau.broker.admin.model.LagModel.LagFinding;
+import io.moldau.broker.admin.model.LagModel.PartitionLag;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
@@ -142,6 +143,7 @@ class LagVerdictTest {
     private KafkaConsumer<String, String> join(String group, String protocol) {
         var member =
                 clients.readCommitted()
+                        .with("auto.offset.reset", "earliest")
                         .with(
                                 Map.of(
                                         "group.id",
@@ -215,17 +217,38 @@ class LagVerdictTest {
                         "open_transaction +2 +41 .* open_transaction +127.0.0.1 +open_transaction");
     }
 
+    @Test
+    void showsTheNextRecordOfAStuckMemberFromEachLeader() {
+        assertThat(run("groups explain stuck_member"))
+                .contains("The topic has no known format")
+                .contains(
+                        IntStream.range(0, PARTITIONS)
+                                .mapToObj("--topic stuck_member:%s --offset 0 --execute"::formatted)
+                                .toList());
+        assertThat(run("groups explain slow_member")).doesNotContain("groups skip");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void aGroupThatNeverCommitsIsNotOnlyStable(String protocol) {
         var group = "silent-" + protocol;
         clients.createTopic(new NewTopic(group, PARTITIONS, (short) 3));
 
-        try (var _ = join(group, protocol)) {
+        try (var member = join(group, protocol)) {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() ->
                             assertThat(run("groups list"))
                                     .containsPattern(group + " .* Stable +no_commit"));
+            try (var producer = clients.producer()) {
+                partitionsOf(group).forEach(partition -> send(producer, partition, 2));
+            }
+            await().pollInSameThread().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() ->
+                            {
+                            member.poll(POLL);
+                            assertThat(explain(group).partitions())
+                                    .extracting(PartitionLag::lagRecords)
+                                    .containsExactly(2L, 2L, 2L); });
         }
     }
 

@@ -1,7 +1,7 @@
 // The records at which a group does not advance, and the commands that save and skip them.
 import { h } from "preact";
 import { useState } from "preact/hooks";
-import { a, div, p, strong, ul } from "../lib/dom.js";
+import { a, div, p, ul } from "../lib/dom.js";
 import { count, plural } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
 import { permitted } from "../lib/permissions.js";
@@ -13,19 +13,14 @@ import { RecordRow } from "./record-row.js";
 /** Each request reads records. */
 const REFRESH_MS = 15_000;
 
-/** @type {Record<Api.CheckedRecord["decoding"], [label: string, tone: import("../ui/parts.js").Tone]>} */
-const DECODINGS = {
-  decodes: ["Decodes", "ok"],
-  no_format: ["No format", "neutral"],
-  fails: ["Does not decode", "critical"],
-  unknown: ["Not checked", "warning"],
-};
+/** @type {Record<Api.CheckedRecord["decoding"], import("../ui/parts.js").Tone>} */
+const TONES = { decodes: "ok", no_format: "neutral", fails: "critical", unknown: "warning" };
 
 /** @param {{topic: string, topicId: string, checked: Api.CheckedRecord}} props */
 function CheckedRecord({ topic, topicId, checked: { record, decoding, message } }) {
   const [open, setOpen] = useState(decoding === "fails");
   return [
-    p(null, strong(null, `Offset ${count(record.offset)} `), badge(...DECODINGS[decoding]), " ", escaped(message)),
+    p(null, badge(`Offset ${count(record.offset)}`, TONES[decoding]), " ", escaped(message)),
     ul(
       { class: "records", style: { "--offset-characters": count(record.offset).length } },
       h(RecordRow, { topic, topicId, record, formats: {}, open, onToggle: () => setOpen(!open), onProduced: () => {} }),

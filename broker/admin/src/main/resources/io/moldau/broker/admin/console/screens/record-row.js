@@ -65,7 +65,7 @@ function preview(data) {
     return span("absent", data === null ? "null" : "empty");
   }
   if (data.error !== null) {
-    return [badge("Not decoded", "warning"), " ", escaped(data.error)];
+    return [badge("Not decoded", "warning"), " ", data.text ? previewText(data.text) : escaped(data.error)];
   }
   return data.text === null
     ? [badge("Binary"), " ", hex(bytesOf(data).subarray(0, PREVIEW_BYTES))]

@@ -67,6 +67,10 @@ function fieldsOfLocation() {
   return /** @type {typeof DEFAULTS} */ ({ ...DEFAULTS, ...parameters, time });
 }
 
+function screenOfLocation() {
+  return location.hash.replace(/\?.*/, "");
+}
+
 /** @param {typeof DEFAULTS} fields */
 function storeInLocation(fields) {
   const all = { ...fields, time: fields.start === "time" ? isoTime(Date.parse(fields.time) || 0) : "" };
@@ -220,7 +224,13 @@ function RecordList({ topic }) {
   const formats = { keyFormat: query.keyFormat ?? null, valueFormat: query.valueFormat ?? null };
   const { from } = query;
   const isSearch = Boolean(query.search || query.filter || query.undecodable);
-  useEffect(() => storeInLocation(stored), [JSON.stringify(stored)]);
+  const [screen] = useState(screenOfLocation);
+  useEffect(() => {
+    // A delayed search must not be stored in the location to which the user has just gone.
+    if (screenOfLocation() === screen) {
+      storeInLocation(stored);
+    }
+  }, [JSON.stringify(stored)]);
   const reader = useRecordReader(query, live, revision);
   const reload = () => setRevision((old) => old + 1);
   const onProduced = () => !live && reload();
@@ -397,6 +407,6 @@ export function RecordsScreen({ topic }) {
       a({ class: "button", href: href("topics", topic) }, "Topic details"),
     ),
     topicError(topic, error),
-    data ? h(RecordBrowser, { topic: data }) : !error && placeholder(),
+    data?.name === topic ? h(RecordBrowser, { topic: data }) : !error && placeholder(),
   );
 }
