@@ -242,13 +242,14 @@ class LagVerdictTest {
             try (var producer = clients.producer()) {
                 partitionsOf(group).forEach(partition -> send(producer, partition, 2));
             }
-            await().pollInSameThread().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() ->
-                            {
-                            member.poll(POLL);
-                            assertThat(explain(group).partitions())
-                                    .extracting(PartitionLag::lagRecords)
-                                    .containsExactly(2L, 2L, 2L); });
+            await().pollInSameThread()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> {
+                        member.poll(POLL);
+                        assertThat(explain(group).partitions())
+                                .extracting(PartitionLag::lagRecords)
+                                .containsExactly(2L, 2L, 2L);
+                    });
         }
     }
 

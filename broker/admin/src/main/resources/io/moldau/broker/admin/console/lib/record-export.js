@@ -1,5 +1,5 @@
 // Exports records in parts, so that a node holds only one part at a time.
-import { ApiError, send } from "./api.js";
+import { send } from "./api.js";
 
 const PART_RECORDS = 10_000;
 const IDLE_PAUSE_MS = 500;
@@ -34,7 +34,7 @@ export async function exportRecords(request, onProgress, signal) {
     );
     const header = (/** @type {string} */ name) => response.headers.get(`X-Moldau-${name}`);
     if (header("Records") === null) {
-      throw new ApiError(0, "The response lacks the X-Moldau headers, which a proxy must pass on.");
+      throw new Error("The response lacks the X-Moldau headers, which a proxy must pass on.");
     }
     const part = await response.blob();
     // Each part of a CSV export starts with the names of the columns.

@@ -1,6 +1,5 @@
 import { h } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { ApiError } from "../lib/api.js";
 import { div, p } from "../lib/dom.js";
 import { bytes, count, plural } from "../lib/format.js";
 import { useFields } from "../lib/hooks.js";
@@ -47,8 +46,7 @@ export function ExportDialog({ query: shown }) {
     );
     save(result.file, `${query.topic}${result.undecided > 0 ? "-partial" : ""}.${extension}`);
     if (result.undecided > 0) {
-      throw new ApiError(
-        0,
+      throw new Error(
         `The file has ${plural(result.records, "record")}, and lacks ${count(result.undecided)} that may belong in it. ${result.undecidedReason}`,
       );
     }
