@@ -178,7 +178,7 @@ step("a change that finds its session ended waits for the user", async () => {
   await setHidden(false);
   await logIn("admin", PASSWORD);
   await loginOverlay.waitFor({ state: "detached" });
-  await shows("nothing was changed");
+  await shows("the change was not sent");
   assert.equal((await api("GET", "topics/shipments")).partitions, 2);
   await submit("Add", "moldau topics alter shipments -p 3");
   await shows("3 total");

@@ -80,7 +80,7 @@ step("a dialog is not submitted to another cluster at the same address", async (
   console.log("kill 1");
   await page.waitForFunction(() => document.querySelector(".stale-notice"));
   await press("Create", dialog);
-  await shows("Nothing was changed.");
+  await shows("The change was not sent.");
   console.log("replace the cluster");
   const topics = `${setting("CONSOLE_URL")}/api/v1/topics`;
   const isEmpty = async () => (await (await fetch(topics)).json()).total === 0;

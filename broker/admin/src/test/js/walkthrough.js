@@ -390,6 +390,28 @@ step("groups of each type are described", async () => {
   await inspect("rebalances");
 });
 
+step("the Lag column fits a laptop's screen with the figures of a large cluster", async () => {
+  const large = { offset: "12345678901", lagRecords: "123456789", lagSeconds: 86_340, cause: "open_transaction" };
+  const rates = { writtenPerSecond: 123_000, readPerSecond: 12_300, clientId: "consumer-billing-service-12" };
+  await page.route(/\/groups\/billing\/(offsets|lag)/, async (route) => {
+    const json = await (await route.fetch()).json();
+    for (const each of json.items ?? json.partitions) {
+      Object.assign(each, large, rates, {
+        topic: "billing.invoices.approved.v2",
+        committedAtMs: Date.now() - 86_340_000,
+      });
+    }
+    await route.fulfill({ json });
+  });
+  try {
+    await open("groups/billing");
+    await row("123,456,789").filter({ hasText: "12.3K" }).scrollIntoViewIfNeeded();
+    await inspect("large-lag");
+  } finally {
+    await page.unrouteAll({ behavior: "ignoreErrors" });
+  }
+});
+
 step("dead letters are listed, resent and redriven", async () => {
   await open("groups/mailer");
   await follow("Dead letters");

@@ -156,10 +156,10 @@ export async function call(route, request, signal = null) {
 /** Precedes each change, so that it has the token of a node that has restarted, and never needs to be sent again. */
 async function requireSession() {
   await loadSession().catch((thrown) => {
-    throw new ApiError(NOT_SENT, `${toApiError(thrown).message} Nothing was changed.`);
+    throw new ApiError(NOT_SENT, `${toApiError(thrown).message} The change was not sent.`);
   });
   if (session?.principal === null) {
-    throw new ApiError(401, "Your session had ended, so nothing was changed. Submit the change again.");
+    throw new ApiError(401, "Your session had ended, so the change was not sent. Submit it again.");
   }
 }
 

@@ -65,6 +65,16 @@ export function LoginScreen({ methods }) {
 }
 
 /**
+ * Escape would close the login form, and the dialog under it too.
+ * @param {KeyboardEvent} event
+ */
+function ignoreEscape(event) {
+  if (event.key === "Escape") {
+    event.preventDefault();
+  }
+}
+
+/**
  * Covers the page after its session has ended. The page and its open dialog keep their state.
  * @param {LoginProps} props
  */
@@ -75,11 +85,15 @@ export function LoginOverlay({ methods }) {
     const shown = element.current;
     show();
     shown?.querySelector("input")?.focus();
-    return () => shown?.close(); // Returns the focus to where it was.
+    addEventListener("keydown", ignoreEscape);
+    return () => {
+      removeEventListener("keydown", ignoreEscape);
+      shown?.close(); // Returns the focus to where it was.
+    };
   }, []);
   const detail = "Your session has ended. Log in again to continue where you were.";
   return dialog(
-    // Browsers let the user close any dialog with Escape.
+    // The back button of a phone closes any dialog.
     { ref: element, class: "login", "aria-label": "Log in", onClose: show },
     h(LoginForm, { methods, detail }),
   );
