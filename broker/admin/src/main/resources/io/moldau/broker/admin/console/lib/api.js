@@ -86,8 +86,9 @@ function setSession(next) {
 
 /** Asks the node for the session and its token. Concurrent callers share one request. */
 export function loadSession() {
+  const before = session;
   sessionRequest ??= call("GET /session", {}, AbortSignal.timeout(SESSION_TIMEOUT_MS))
-    .then(setSession)
+    .then((next) => (session === before ? setSession(next) : undefined)) // A login in between is newer.
     .finally(() => {
       sessionRequest = null;
     });
@@ -220,6 +221,14 @@ export async function send(route, request, signal) {
  * @param {string | null} id lets the node reject a change that the browser or a proxy has sent again by itself
  */
 async function sendOnce(route, request, signal, id) {
+  const needsLogin = !route.endsWith("/session");
+  if (needsLogin && session?.principal === null) {
+    // The user may have logged in again in another tab. This page's requests must not run as another user.
+    await loadSession();
+    if (session.principal === null) {
+      throw new ApiError(401, "Your session has ended.");
+    }
+  }
   const { method, url, body } = encode(route, request);
   const headers = new Headers({ Accept: "application/json", "X-Requested-With": "moldau-console" });
   if (method !== "GET") {
@@ -231,16 +240,14 @@ async function sendOnce(route, request, signal, id) {
   }
   const response = await fetch(url, { method, headers, body, signal }).catch(throwNoResponse);
   requireSame("cluster", response.headers.get("X-Moldau-Cluster-Id"));
-  const error = response.ok ? null : await errorOf(response);
-  const hasEnded = error?.code === "AUTHENTICATION_REQUIRED";
-  // A success without a session means that the user has logged in again in another tab.
-  if (!route.endsWith("/session") && (session?.principal === null ? !error : hasEnded)) {
+  if (response.ok) {
+    return response;
+  }
+  const error = await errorOf(response);
+  if (needsLogin && error.code === "AUTHENTICATION_REQUIRED") {
     loadSession().catch(() => {}); // The next request tries again.
   }
-  if (error) {
-    throw error;
-  }
-  return response;
+  throw error;
 }
 
 /** @returns {never} */
