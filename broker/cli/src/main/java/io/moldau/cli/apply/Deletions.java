@@ -2,12 +2,15 @@ package io.moldau.cli.apply;
 
 import io.moldau.broker.setting.RecordRetention;
 import io.moldau.cli.admin.SettingsLoss;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.ProgressLine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.NullMarked;
 
 /// What the changes of a plan would destroy.
@@ -40,12 +43,24 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
                         settings.stream()
                                 .map(Operation.AlterSetting::name)
                                 .noneMatch(RecordRetention::isRetentionSetting));
+        var topics =
+                byTarget.keySet().stream()
+                        .filter(each -> each.type() == EntryType.TOPIC)
+                        .map(Target::name)
+                        .toList();
+        var configs = cluster.configs(ConfigResource.Type.TOPIC, topics);
         var loss = new SettingsLoss(cluster.admin(), cluster.api().diagnostics());
         int done = 0;
         for (var entry : byTarget.entrySet()) {
             cluster.progress()
                     .show("Checking retention " + ProgressLine.bar(done++, byTarget.size()));
-            Rejections.of(() -> deletions.preview(loss, entry.getKey(), entry.getValue()))
+            var current = configs.get(entry.getValue().getFirst().resource());
+            Rejections.of(
+                            () -> {
+                                if (current == null || mayLower(current.get(), entry.getValue())) {
+                                    deletions.preview(loss, entry.getKey(), entry.getValue());
+                                }
+                            })
                     .ifPresent(reason -> plan.reject(entry.getKey(), reason));
         }
         // Each preview assumes that the other settings stay as they are.
@@ -54,6 +69,25 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
                     "The cluster's retention is lowered while that of topics changes, which together may delete more records.");
         }
         return deletions;
+    }
+
+    /// A preview takes several requests, which a topic that keeps more does not need.
+    private static boolean mayLower(Config current, List<Operation.AlterSetting> settings) {
+        var after = new HashMap<String, String>();
+        for (var setting : settings) {
+            if (setting.value() == null) {
+                return true;
+            }
+            after.put(setting.name(), setting.value());
+        }
+        try {
+            return !RecordRetention.of(
+                            name -> after.getOrDefault(name, Lookups.value(current, name, "")))
+                    .lossesSince(RecordRetention.of(name -> Lookups.value(current, name, "")))
+                    .isEmpty();
+        } catch (NumberFormatException _) {
+            return true; // The preview reports the invalid value.
+        }
     }
 
     private void preview(SettingsLoss loss, Target target, List<Operation.AlterSetting> settings)

@@ -244,7 +244,7 @@ class ApplyCommandTest {
         run("topics create larger -p 2").assertSuccess();
         var resources =
                 file(
-                        "{'topics': [{'name': 'new'}, {'name': 'larger', 'partitions': 1}, {'name': 'a/b'}]}");
+                        "{'topics': [{'name': 'new'}, {'name': 'larger', 'partitions': 1}, {'name': 'vast', 'replicationFactor': 9}]}");
 
         var result = run("apply --format json " + resources);
 
@@ -253,7 +253,7 @@ class ApplyCommandTest {
                 .contains(
                         "[{'type':'topic','name':'new','result':'changed','message':'Createdthetopicnew.'}",
                         "'name':'larger','result':'kept'",
-                        "'name':'a/b','result':'failed'");
+                        "'name':'vast','result':'failed'");
     }
 
     @Test

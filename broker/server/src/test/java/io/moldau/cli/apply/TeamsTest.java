@@ -341,6 +341,38 @@ class TeamsTest {
     }
 
     @Test
+    @Tag(Tier.FULL)
+    void aReaderChecksAllButThePasswords() throws IOException {
+        edit(
+                "payments/access.yaml",
+                "{topic: payments-orders, operations: [Read, Write]}",
+                "{cluster: true, operations: [Describe, DescribeConfigs]}");
+        var access = setup.resolve("payments/access.yaml");
+        run("apply " + access).assertSuccess();
+
+        var check = asBob("apply --check " + access);
+
+        assertThat(check.status()).isEqualTo(ExitStatus.UNCHECKED);
+        assertThat(check.text())
+                .contains("Could not check the password of payments-ci", "--skip-passwords");
+        assertThat(asBob("apply --check --skip-passwords " + access).assertSuccess())
+                .isEqualTo(MATCHES);
+    }
+
+    @Test
+    @Tag(Tier.FULL)
+    void aRevertedSchemaIsDriftAndAnUnlistedSettingOfASubjectIsPruned() throws IOException {
+        edit("payments/topics.yaml", ", {file: money-2.avsc}]", "]");
+        assertThat(run("apply --check " + setup).text())
+                .contains("money-1.avsc is version 1 of payments-money, but the latest is 2.");
+
+        edit("payments/topics.yaml", ", normalize: true}", "}");
+        assertThat(run("apply --prune " + setup).assertSuccess())
+                .contains("Removed the setting normalize=true of payments-orders-value.");
+        assertThat(run("apply --check " + setup).assertSuccess()).isEqualTo(MATCHES);
+    }
+
+    @Test
     void aTopicIsDeletedOnlyAfterAConfirmation() throws IOException {
         edit("payments/topics.yaml", "  - {name: payments-refunds, config: *durable}\n", "");
 

@@ -1,7 +1,9 @@
 package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.acl.NameSpelling;
+import io.moldau.broker.acl.Resource;
 import io.moldau.broker.admin.cluster.ApiCall;
+import io.moldau.broker.admin.model.AccessModel.CredentialCheck;
 import io.moldau.broker.admin.model.AccessModel.CredentialChecks;
 import io.moldau.broker.admin.model.AccessModel.CredentialMatch;
 import io.moldau.broker.admin.model.AccessModel.CredentialMatches;
@@ -13,6 +15,7 @@ import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.api.security.SaltedPasswords;
+import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SaltedCredential;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -21,7 +24,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -91,6 +96,16 @@ final class UserResource {
                                         expected)));
             }
         }
+        call.cluster()
+                .auditor()
+                .onChange(
+                        call.caller().actor(),
+                        "CheckScramCredentials",
+                        Resource.CLUSTER,
+                        Map.of(
+                                "users",
+                                checks.stream().map(CredentialCheck::user).distinct().toList()),
+                        CompletableFuture.completedFuture(new Outcome.Done()));
         return new CredentialMatches(matches);
     }
 

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,8 @@ final class SetupReader {
 
     /// A field with this prefix only holds anchors.
     private static final String EXTENSION = "x-";
+
+    private static final Pattern TOPIC_NAME = Pattern.compile("[\\w.-]{1,249}");
 
     private final boolean readsPasswords;
     private final Ownership ownership = new Ownership();
@@ -87,6 +90,12 @@ final class SetupReader {
                         "A topic",
                         List.of("name", "partitions", "replicationFactor", "config"));
         var name = fields.requiredText("name");
+        if (!TOPIC_NAME.matcher(name).matches()) {
+            throw fields.locationOf("name")
+                    .invalid(
+                            "'%s' is not a topic's name, which has up to 249 ASCII letters, digits, '.', '_' and '-'."
+                                    .formatted(name));
+        }
         var topic =
                 new Setup.Topic(
                         fields.location(),

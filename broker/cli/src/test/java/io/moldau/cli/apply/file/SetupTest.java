@@ -141,6 +141,7 @@ class SetupTest {
                     topics:|- name: a|topics:|- name: b                      => line 3: The field 'topics' is also in line 1
                     topics:|- name: a|---|topics:|- name: a                  => line 5: The topic a is listed twice, also in
                     topics:|  name: a                                        => line 1: 'topics' must be a list
+                    topics:|- name: orders*                                  => line 2: 'orders*' is not a topic's name
                     topics:|- a                                              => line 2: A topic must have fields
                     topics:|- name:                                          => line 2: The entry needs a value for 'name'
                     topics:|- name: "a                                       => The text is not YAML
