@@ -69,10 +69,15 @@ class NodeExposureIT {
     private static Map<String, String> observeAndStop(ObservedNode node) throws Exception {
         node.awaitServing();
         var sockets = node.sockets();
-        FILES.addAll(node.files());
+        // The codecs are extracted in the background, and must be gone after the stop.
+        node.files().stream().filter(file -> !isExtractedCodec(file)).forEach(FILES::add);
         node.stop();
         FILES.addAll(node.files());
         return sockets;
+    }
+
+    private static boolean isExtractedCodec(Entry file) {
+        return file.name().startsWith("TMP/snappy") || file.name().startsWith("TMP/libzstd");
     }
 
     @Test
