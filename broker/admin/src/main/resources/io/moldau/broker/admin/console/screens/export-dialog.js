@@ -59,8 +59,14 @@ export function ExportDialog({ query: shown }) {
     {
       title: "Export records",
       submit: "Download",
+      readOnly: true,
       command: `${command} > ${quote(`./${query.topic}.${extension}`)}`,
       run,
+      progress: p(
+        { role: "status" },
+        progress &&
+          `${plural(progress.records, "record")}, ${bytes(progress.bytes)} · ${plural(progress.remainingOffsets, "offset")} left`,
+      ),
     },
     p(
       null,
@@ -80,10 +86,5 @@ export function ExportDialog({ query: shown }) {
       textField("Most records", bind("limit"), { type: "number", min: 1, placeholder: "All" }),
     ),
     checkbox("Include the records of aborted and open transactions", uncommitted, setUncommitted),
-    p(
-      { role: "status" },
-      progress &&
-        `${plural(progress.records, "record")}, ${bytes(progress.bytes)} · ${plural(progress.remainingOffsets, "offset")} left`,
-    ),
   );
 }

@@ -111,6 +111,7 @@ export function Modal({ label, kind = "", children }) {
  * @property {string} [confirm] the name that the user must type, for an action that destroys data
  * @property {boolean} [disabled]
  * @property {boolean} [wide]
+ * @property {boolean} [readOnly] whether `run` changes nothing, so that its outcome is never in doubt
  * @property {Children} [progress] what changes while the action runs
  * @property {Children} [children]
  */
@@ -162,7 +163,7 @@ export function ActionDialog(props) {
     } catch (thrown) {
       setError(toApiError(thrown));
       setRunning(null);
-      if (isUnconfirmed(thrown)) {
+      if (!shown.readOnly && isUnconfirmed(thrown)) {
         setUnconfirmed(shown);
       }
     }
