@@ -110,7 +110,8 @@ public final class Tutorial {
     private void compare(String commands, Process process, ShownOutput shown) throws IOException {
         var output = output(process);
         System.out.print(commands + output);
-        shown.match(output)
+        // A command prints progress lines only if it runs for several seconds.
+        shown.match(output.replaceAll("(?m)^.* \\[[#.]{10}] \\d+%.*\n", ""))
                 .ifPresentOrElse(
                         values::putAll, () -> differences.add(difference(commands, output, shown)));
     }
