@@ -54,6 +54,21 @@ public final class ExchangeMemory implements AutoCloseable {
         }
     }
 
+    /// Releases what the earlier parts of an [HttpStream] have needed.
+    ///
+    /// @param length at most that of the last [#awaitBody]
+    public void releaseAllButBody(long length) {
+        bodyBytes = Math.min(bodyBytes, HEAP_PER_BODY_BYTE * length);
+        otherBytes = 0;
+        shrinkTo(bodyBytes);
+    }
+
+    /// Keeps the body counted until the response, which refers to it, has been sent.
+    public void keepBodyForResponse() {
+        otherBytes += bodyBytes;
+        bodyBytes = 0;
+    }
+
     /// Waits for memory that the response has not allocated yet, in place of that of the body.
     ///
     /// @throws MemoryShortageException after a timeout
@@ -125,10 +140,14 @@ public final class ExchangeMemory implements AutoCloseable {
     /// Releases all but the memory of the response.
     void onHandled() {
         bodyBytes = 0;
-        if (otherBytes <= HttpMemory.UNCOUNTED_BYTES) {
+        shrinkTo(otherBytes);
+    }
+
+    private void shrinkTo(long bytes) {
+        if (bytes <= HttpMemory.UNCOUNTED_BYTES) {
             close();
-        } else if (otherBytes < reservedBytes) {
-            resize(otherBytes);
+        } else if (bytes < reservedBytes) {
+            resize(bytes);
         }
     }
 

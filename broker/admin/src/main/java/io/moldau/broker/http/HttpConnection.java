@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -73,6 +74,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         READING_HEAD,
         HANDLING,
         READING_BODY,
+        /// The handler waits for any part of the body; see [HttpStream].
+        READING_STREAM,
         RESPONDING,
         /// Many clients read the response only after they have sent the whole body, and lose it if
         /// the connection is reset (RFC 9112, section 9.6).
@@ -96,6 +99,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         int pieceBytes;
         boolean isComplete;
 
+        /// Whether an [HttpStream] has sent the head of the response.
+        boolean isStreaming;
+
         /// Confined to the handler's thread, as are the next two.
         long transferStartNanos;
 
@@ -105,6 +111,91 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         Request(HttpRequest head, ExchangeMemory memory) {
             this.head = head;
             this.memory = memory;
+        }
+    }
+
+    private final class Stream implements HttpStream {
+        private final Request current;
+        private final HttpHeaders responseHeaders;
+
+        /// Whether the request has held memory since before the previous read.
+        private boolean holdsMemory;
+
+        Stream(Request current, HttpHeaders responseHeaders) {
+            this.current = current;
+            this.responseHeaders = responseHeaders;
+        }
+
+        @Override
+        public byte @Nullable [] read(Duration timeout) throws IOException {
+            if (current.isComplete) {
+                return null;
+            }
+            if (!holdsMemory) {
+                current.transferStartNanos = System.nanoTime();
+            }
+            holdsMemory = current.memory.isCounted();
+            awaitStep(
+                    current,
+                    State.HANDLING,
+                    () -> {
+                        enter(State.READING_STREAM, timeout);
+                        advance();
+                    });
+            var bytes = current.received.toByteArray();
+            current.received = new ByteArrayOutputStream(0);
+            return bytes;
+        }
+
+        @Override
+        public void write(HttpReply part) throws IOException {
+            var head = current.isStreaming ? null : ResponseHead.ofChunked(part, responseHeaders);
+            holdsMemory = false;
+            current.transferStartNanos = System.nanoTime();
+            var out =
+                    new PieceOutput((piece, _) ->
+                            awaitStep(current, State.HANDLING, () -> sendLines(head, piece)));
+            part.body().writeTo(out);
+            out.end();
+        }
+
+        /// Some clients parse each chunk by itself.
+        private void sendLines(@Nullable HttpResponse head, ByteBuffer piece) {
+            if (!current.isStreaming) {
+                current.isStreaming = true;
+                sendHead(withConnectionHeaders(current, requireNonNull(head)));
+            }
+            enter(State.RESPONDING, limits.piece());
+            var written = channel.newSucceededFuture();
+            for (var rest = Unpooled.wrappedBuffer(piece); rest.isReadable(); ) {
+                int before = rest.bytesBefore((byte) '\n');
+                int length = before < 0 ? rest.readableBytes() : before + 1;
+                written = channel.write(new DefaultHttpContent(rest.readRetainedSlice(length)));
+            }
+            channel.flush();
+            var _ =
+                    written.addListener(result -> {
+                        if (result.isSuccess()) {
+                            toHandling(current);
+                        } else {
+                            close();
+                        }
+                    });
+        }
+
+        void end(HttpReply last) throws IOException {
+            write(last);
+            whileHandling(
+                    current,
+                    () -> {
+                        if (last.status() >= 400) {
+                            toClosing();
+                            advance();
+                        } else {
+                            messageDeadlineNanos = System.nanoTime() + limits.message().toNanos();
+                            sendPiece(ByteBuffer.allocate(0), true, () -> onSent(current));
+                        }
+                    });
         }
     }
 
@@ -173,11 +264,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     onDecoded(decoded.remove());
                 } else if (input.hasBytes()) {
                     decode(input.take());
-                } else if (state == State.READING_BODY) {
+                } else if (state == State.READING_BODY || state == State.READING_STREAM) {
                     reject(RequestFraming.BAD_BODY);
                 } else {
                     close();
                 }
+            }
+            if (state == State.READING_STREAM && requireNonNull(request).received.size() > 0) {
+                toHandling(request);
             }
         } finally {
             isAdvancing = false;
@@ -187,7 +281,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private boolean needsInput() {
         return switch (state) {
-            case IDLE, READING_HEAD, READING_BODY, DISCARDING_BODY, CLOSING -> true;
+            case IDLE, READING_HEAD, READING_BODY, READING_STREAM, DISCARDING_BODY, CLOSING -> true;
             case HANDLING, RESPONDING, CLOSED -> false;
         };
     }
@@ -261,6 +355,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                                     HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
         var tls = channel.pipeline().get(SslHandler.class);
+        var responseHeaders = new DefaultHttpHeaders();
+        boolean isChunked = HttpUtil.isTransferEncodingChunked(head);
+        var stream =
+                isChunked && head.protocolVersion().equals(HttpVersion.HTTP_1_1)
+                        ? new Stream(current, responseHeaders)
+                        : null;
         var exchange =
                 new HttpExchange(
                         head.protocolVersion().text(),
@@ -268,13 +368,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         RequestTarget.resolve(head),
                         head.headers(),
                         bytesMax -> awaitBody(current, bytesMax),
-                        new DefaultHttpHeaders(),
+                        stream,
+                        responseHeaders,
                         current.memory,
                         channel.remoteAddress(),
                         channel.localAddress(),
                         tls == null ? null : tls.engine().getSession());
         enter(State.HANDLING, limits.handler());
-        if (!HttpUtil.isTransferEncodingChunked(head)) {
+        if (!isChunked) {
             receiveBuffered(current);
         }
         handlers.execute(() -> handle(current, exchange));
@@ -308,7 +409,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             }
             var reply = replyTo(current, exchange);
             current.memory.onHandled();
-            transfer(current, ResponseHead.of(reply, exchange.responseHeaders()), reply.body());
+            if (current.isStreaming && exchange.stream() instanceof Stream stream) {
+                stream.end(reply);
+            } else {
+                transfer(current, ResponseHead.of(reply, exchange.responseHeaders()), reply.body());
+            }
         } catch (IOException | RuntimeException | Error failure) {
             if (!current.isAbandoned) {
                 LOGGER.atError().setCause(failure).log("HTTP request failed");
@@ -465,6 +570,13 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         var bytes = content.content();
         current.isComplete = content instanceof LastHttpContent;
+        if (state == State.READING_STREAM) {
+            current.received.writeBytes(ByteBufUtil.getBytes(bytes));
+            if (current.isComplete || current.received.size() >= FIRST_BODY_BYTES) {
+                toHandling(current);
+            }
+            return;
+        }
         current.pieceBytes += bytes.readableBytes();
         if (current.pieceBytes >= HttpLimits.PIECE_BYTES) {
             current.pieceBytes -= HttpLimits.PIECE_BYTES;
@@ -473,8 +585,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (state == State.READING_BODY) {
             current.received.writeBytes(ByteBufUtil.getBytes(bytes));
             if (current.isComplete || current.received.size() >= current.wantedBytes) {
-                enter(State.HANDLING, limits.handler());
-                current.step.complete(null);
+                toHandling(current);
             }
             return;
         }
@@ -512,8 +623,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /// Sends the last response of the connection, unless the request already has its response.
     private void reject(Rejection rejection) {
-        if (state == State.DISCARDING_BODY) {
+        if (state == State.DISCARDING_BODY || (request != null && request.isStreaming)) {
             toClosing();
+            advance();
             return;
         }
         toNextPiece(State.RESPONDING);
@@ -591,6 +703,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 });
     }
 
+    /// Ends the step that the handler waits for.
+    private void toHandling(Request current) {
+        enter(State.HANDLING, limits.handler());
+        current.step.complete(null);
+    }
+
     private void toIdle() {
         enter(State.IDLE, limits.idle());
     }
@@ -632,6 +750,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                                             .formatted(
                                                     HttpLimits.PIECE_BYTES,
                                                     limits.piece().toSeconds())));
+            case READING_STREAM -> toHandling(requireNonNull(request));
             case HANDLING ->
                     reject(
                             new Rejection(

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param version such as `HTTP/1.1`
 /// @param target has an absolute path
+/// @param stream an alternative to `body`; null unless that is chunked
 /// @param responseHeaders receives headers in addition to those of the [HttpReply]
 /// @param memory has counted the body; the service counts a large response
 /// @param local the address that the client connected to
@@ -23,6 +24,7 @@ public record HttpExchange(
         URI target,
         HttpHeaders headers,
         Body body,
+        @Nullable HttpStream stream,
         HttpHeaders responseHeaders,
         ExchangeMemory memory,
         InetSocketAddress client,

@@ -16,10 +16,13 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -60,8 +63,10 @@ public final class HttpServer implements AutoCloseable {
     private final HttpService service;
     private final CompletableFuture<Started> started = new CompletableFuture<>();
 
-    /// Confined to the event loop.
+    /// Confined to the event loop, as are the counts.
     private final Set<Channel> connections = new HashSet<>();
+
+    private final Map<InetAddress, Integer> countsByAddress = new HashMap<>();
 
     private HttpServer(ServerSocketChannel socket, Options options, HttpService service)
             throws IOException {
@@ -135,8 +140,19 @@ public final class HttpServer implements AutoCloseable {
             var _ = channel.close();
             return;
         }
+        var client = channel.remoteAddress().getAddress();
+        if (countsByAddress.getOrDefault(client, 0) >= service.connectionsMaxOf(client)) {
+            RepetitionLimiter.atWarn(
+                            LOGGER,
+                            "rejected an HTTP connection: its address has reached max.connections.per.ip")
+                    .addKeyValue("address", client.getHostAddress())
+                    .log();
+            var _ = channel.close();
+            return;
+        }
         connections.add(channel);
-        var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
+        countsByAddress.merge(client, 1, Integer::sum);
+        var _ = channel.closeFuture().addListener(_ -> onClosed(channel, client));
         var isTrusted = options.tls().map(HttpTls::newTrustCheck).orElse(_ -> true);
         var connection = new HttpConnection(channel, service, options, isTrusted);
         connection.open(options.tls().isPresent());
@@ -150,6 +166,11 @@ public final class HttpServer implements AutoCloseable {
                         .whenCompleteAsync(
                                 (engine, failure) -> onEngine(channel, connection, engine, failure),
                                 channel.eventLoop());
+    }
+
+    private void onClosed(Channel channel, InetAddress client) {
+        connections.remove(channel);
+        countsByAddress.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1);
     }
 
     private void onEngine(

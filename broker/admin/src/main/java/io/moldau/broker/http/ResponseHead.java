@@ -5,6 +5,7 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.time.Instant;
 import java.util.Date;
@@ -31,6 +32,13 @@ final class ResponseHead {
         if (reply.status() != 204) { // RFC 9110, section 8.6
             headers.set("Content-length", reply.body().length());
         }
+        return head;
+    }
+
+    /// For a response of which `first` is only a part.
+    static HttpResponse ofChunked(HttpReply first, HttpHeaders additional) {
+        var head = of(first, additional);
+        HttpUtil.setTransferEncodingChunked(head, true);
         return head;
     }
 

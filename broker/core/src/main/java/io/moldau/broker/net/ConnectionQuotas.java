@@ -225,7 +225,7 @@ final class ConnectionQuotas {
         }
     }
 
-    private int limitOf(InetAddress address) {
+    int limitOf(InetAddress address) {
         var resolved = current;
         return resolved.overrides().getOrDefault(address, resolved.limits().perIp());
     }

@@ -389,6 +389,11 @@ public final class SocketServer implements AutoCloseable {
         return times;
     }
 
+    /// Returns the current `max.connections.per.ip` of an address, or its override.
+    public int connectionsMaxOf(InetAddress address) {
+        return connectionQuotas.limitOf(address);
+    }
+
     /// Applies the connection limits of `changed`, and none of its other values. Does not block.
     public void setConnectionLimits(NetConfig changed) {
         connectionQuotas.setLimits(ConnectionLimits.of(changed));

@@ -284,7 +284,7 @@ public final class BrokerNode implements AutoCloseable {
                         registry.isPresent() ? registry.get().api() : null);
         membership.link().ifPresent(adminApi::connect);
         registryUrl = registry.map(port -> port.open(security, adminApi, admin));
-        httpProduceUrl = httpProduce.map(port -> port.open(security, adminApi, admin));
+        httpProduceUrl = httpProduce.map(port -> port.open(security, adminApi, network, admin));
         monitoring.start(node, admin, adminApi);
     }
 

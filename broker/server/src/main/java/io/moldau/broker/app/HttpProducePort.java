@@ -28,13 +28,18 @@ final class HttpProducePort implements Subsystem {
     }
 
     /// See [ServicePort#open].
-    String open(SecuritySubsystem security, AdminApi admin, Supplier<HttpMemory> memory) {
+    String open(
+            SecuritySubsystem security,
+            AdminApi admin,
+            NetworkSubsystem network,
+            Supplier<HttpMemory> memory) {
         var port = new ServicePort(node, endpoint, security);
         var server =
                 new RestServer(
                         port.newLogin(admin),
                         admin.newCodecs(),
                         stats,
+                        network.server()::connectionsMaxOf,
                         node.clock(),
                         node.config().getInt(HttpProduceSettings.MAX_BODY_BYTES));
         var url = port.open(server, RestServer.LIMITS, memory);

@@ -140,11 +140,9 @@ class HttpProduceAccessTest {
                 .allMatch(response -> response.startsWith("403 ") && !response.contains("secret"));
     }
 
-    @Test
-    void aUserThatIsFarOverItsQuotaIsToldWhenToTryAgain() throws Exception {
-        var user = user("limited", AclOperation.WRITE);
+    private static void limit(String user) throws Exception {
         try (var admin = nodes.clients().admin()) {
-            var entity = Map.of("user", "limited", "client-id", "moldau-http-produce");
+            var entity = Map.of("user", user, "client-id", "moldau-http-produce");
             var rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1_000.0);
             admin.alterClientQuotas(
                             List.of(
@@ -153,6 +151,41 @@ class HttpProduceAccessTest {
                     .all()
                     .get();
         }
+    }
+
+    @Test
+    void aRequestThatBeganBeforeTheQuotaWasExceededIsRejected() throws Exception {
+        var user = user("early", AclOperation.WRITE);
+        limit("early");
+        var large = "{'records':[{'value':'" + "x".repeat(200_000) + "'}]}";
+        assertThat(user.get("/")).startsWith("200 "); // Verifies the password.
+
+        try (var early = new RestTestStream(user, user.recordsPath("early") + ":batch")) {
+            early.send("{'entries':[{'id':'a','value':null}]}");
+            assertThat(user.v2("json", "early", large)).startsWith("200 ");
+
+            assertThat(early.send("").status()).isEqualTo(429);
+        }
+        assertThat(nodes.clients().read("early")).hasSize(1);
+    }
+
+    @Test
+    void aStreamEndsWithItsPassword() throws Exception {
+        try (var stream = user("streamer", AclOperation.WRITE).stream("streamer")) {
+            assertThat(stream.send("{'value':null}").status()).isEqualTo(200);
+            assertThat(stream.chunk()).contains("'offset':0,");
+
+            api.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("streamer", "a new password"));
+
+            assertThat(stream.send("{'value':null}").chunk()).contains("40101");
+        }
+        assertThat(nodes.clients().read("streamer")).hasSize(1);
+    }
+
+    @Test
+    void aUserThatIsFarOverItsQuotaIsToldWhenToTryAgain() throws Exception {
+        var user = user("limited", AclOperation.WRITE);
+        limit("limited");
         var large = "{'records':[{'value':'" + "x".repeat(200_000) + "'}]}";
 
         assertThat(user.v2("json", "limited", large)).startsWith("200 ");

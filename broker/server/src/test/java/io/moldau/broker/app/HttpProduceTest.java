@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.text.Json;
 import io.moldau.testing.TestClients;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +24,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -219,6 +223,120 @@ class HttpProduceTest {
                 .startsWith("207 {'successes':[{'id':'a',")
                 .endsWith("'failures':[]}");
         assertThat(values("mixed")).containsExactly("1", "1", "1", "1");
+    }
+
+    private static String json(Object data) {
+        return "{'value':{'type':'JSON','data':%s}}".formatted(data);
+    }
+
+    @Test
+    void aStreamGetsEachResultInAChunkBeforeItEnds() throws Exception {
+        create("stream", 1, Map.of());
+
+        try (var stream = rest.stream("stream")) {
+            assertThat(stream.send(json(0) + "\n{'value':").status()).isEqualTo(200);
+            assertThat(stream.chunk()).contains("'error_code':200", "'offset':0,");
+            stream.send("{'type':'JSON','data':'}'}}" + json(2));
+            assertThat(stream.chunk()).contains("'offset':1,").hasLineCount(1);
+            assertThat(stream.chunk()).contains("'offset':2,");
+            assertThat(stream.send("\n").send("").chunk()).isEmpty();
+        }
+        assertThat(values("stream")).containsExactly("0", "\"}\"", "2");
+    }
+
+    @Test
+    void aStreamMayBeLongerThanABody() throws Exception {
+        create("long", 1, Map.of());
+        var sent =
+                IntStream.range(0, 2_000)
+                        .mapToObj(i -> "\"" + i + "x".repeat(i % 100 == 0 ? 200_000 : 500) + "\"")
+                        .toList();
+
+        try (var stream = rest.stream("long")) {
+            var body = sent.stream().map(HttpProduceTest::json).collect(joining());
+            var sending = new FutureTask<>(() -> stream.send(body).send(""));
+            Thread.startVirtualThread(sending);
+
+            assertThat(stream.status()).isEqualTo(200);
+            var results = new StringBuilder();
+            for (var chunk = stream.chunk(); !chunk.isEmpty(); chunk = stream.chunk()) {
+                results.append(chunk);
+            }
+            sending.get();
+            assertThat(results.toString().lines())
+                    .hasSameSizeAs(sent)
+                    .allMatch(line -> line.startsWith("{'error_code':200,"));
+        }
+        assertThat(values("long").equals(sent)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    data   | {'value':{'type':'BINARY','data':'?'}} | 400
+                    syntax | {'value':}                             | 400
+                    field  | {'valeu':null}                         | 422
+                    """)
+    void aStreamEndsWithoutItsLastChunkAfterAFailure(String name, String record, int code)
+            throws Exception {
+        var topic = "failed-" + name;
+        create(topic, 1, Map.of());
+
+        try (var stream = rest.stream(topic)) {
+            assertThat(stream.send(json(0)).status()).isEqualTo(200);
+            assertThat(stream.chunk()).contains("'offset':0,");
+            assertThat(stream.send(record).chunk()).startsWith("{'error_code':" + code);
+            assertThatThrownBy(stream.send(json(1)).send("")::chunk)
+                    .isInstanceOf(EOFException.class);
+        }
+        assertThat(values(topic)).containsExactly("0");
+    }
+
+    @Test
+    void aStreamThatFailsAtItsStartHasTheStatusOfTheFailure() throws Exception {
+        try (var invalid = rest.stream("untouched");
+                var empty = rest.stream("untouched");
+                var large = rest.stream("untouched")) {
+            assertThat(invalid.send("{'value':{'type':'STRING','data':1}}").status())
+                    .isEqualTo(400);
+            assertThat(empty.send("").status()).isEqualTo(422);
+            assertThat(large.send(json("'" + "x".repeat(BODY_BYTES_MAX) + "'")).status())
+                    .isEqualTo(413);
+        }
+        assertNothingStored();
+    }
+
+    @Test
+    void aRequestOfV3ThatExceedsALimitStoresNoRecord() {
+        var versions =
+                IntStream.rangeClosed(1, 101)
+                        .mapToObj("{'value':{'schema_version':%s,'data':1}}"::formatted)
+                        .collect(joining());
+
+        assertThat(rest.v3("untouched", versions + json(1)))
+                .startsWith("413 {'error_code':413,")
+                .contains("100 schemas");
+        assertNothingStored();
+    }
+
+    @Test
+    void aNumberMayBeAStringOfDigits() {
+        create("digits", 2, Map.of());
+
+        assertThat(rest.v2("json", "digits", "{'records':[{'value':1,'partition':'1'}]}"))
+                .startsWith("200 {'offsets':[{'partition':1,");
+    }
+
+    @Test
+    void escapedCharactersOutsideTheBasicPlaneAreKept() {
+        create("escaped", 1, Map.of());
+        var object = "{'\\uD83D\\uDE00':'\\uD83D\\uDE00'}";
+
+        assertThat(rest.v3("escaped", json(object))).startsWith("200 ");
+        assertThat(values("escaped")).containsExactly(object.replace('\'', '"'));
     }
 
     @Test
@@ -480,6 +598,30 @@ class HttpProduceTest {
 
         assertThatThrownBy(() -> InProcessNodes.startNode(settings).close())
                 .hasMessageContainingAll("without a login", "http.produce.remote.insecure");
+    }
+
+    @Test
+    void theLimitOfConnectionsPerAddressApplies() throws Exception {
+        var settings = new HashMap<>(RestTestClient.ENABLED);
+        settings.put("max.connections.per.ip", "0");
+        settings.put("max.connections.per.ip.overrides", "127.0.0.1:1");
+        settings.put("log.dir", directory.resolve("limited").toString());
+        try (var node = InProcessNodes.startNode(settings)) {
+            var client = RestTestClient.of(node);
+
+            try (var first = new RestTestStream(client, "/")) {
+                assertThat(first.status()).isEqualTo(405);
+                assertThatThrownBy(() -> statusOfRoot(client)).isInstanceOf(IOException.class);
+            }
+
+            await().ignoreExceptions().until(() -> statusOfRoot(client) == 405);
+        }
+    }
+
+    private static int statusOfRoot(RestTestClient client) throws IOException {
+        try (var request = new RestTestStream(client, "/")) {
+            return request.status();
+        }
     }
 
     @Test

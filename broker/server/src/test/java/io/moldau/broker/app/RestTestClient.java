@@ -1,6 +1,7 @@
 package io.moldau.broker.app;
 
 import io.moldau.broker.admin.resource.ApiTestClient;
+import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
 import javax.net.SocketFactory;
@@ -34,6 +35,10 @@ public record RestTestClient(ApiTestClient http, String clusterId) {
 
     String v3(String topic, String body) {
         return post(recordsPath(topic), "application/json", body);
+    }
+
+    RestTestStream stream(String topic) throws IOException {
+        return new RestTestStream(this, recordsPath(topic));
     }
 
     String batch(String topic, String body) {

@@ -154,9 +154,14 @@ final class JsonInput {
         return parser.getText();
     }
 
+    /// Like Confluent's proxy, also accepts a string of digits.
     @Nullable Integer integer() throws IOException {
         if (isNull()) {
             return null;
+        }
+        if (parser.currentToken() == JsonToken.VALUE_STRING
+                && parser.getText().matches("[0-9]{1,9}")) {
+            return Integer.valueOf(parser.getText());
         }
         if (parser.currentToken() != JsonToken.VALUE_NUMBER_INT
                 || parser.getNumberType() != JsonParser.NumberType.INT) {

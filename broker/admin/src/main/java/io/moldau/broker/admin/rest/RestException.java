@@ -15,6 +15,7 @@ final class RestException extends RuntimeException {
     static final int NOT_FOUND = 404;
     static final int NO_TOPIC = 40401;
     static final int NO_PARTITION = 40402;
+    static final int TIMED_OUT = 408;
     static final int TOO_LARGE = 413;
     static final int WRONG_CONTENT_TYPE = 415;
     static final int INVALID = 422;
@@ -37,6 +38,13 @@ final class RestException extends RuntimeException {
 
     static RestException of(ApiException cause) {
         return new RestException(codeOf(cause), String.valueOf(cause.getMessage()));
+    }
+
+    static RestException bodyTooLarge(int bytesMax) {
+        return new RestException(
+                TOO_LARGE,
+                "The body must not exceed %s bytes. Send fewer records at a time, or raise http.produce.max.body.bytes."
+                        .formatted(bytesMax));
     }
 
     private static int codeOf(ApiException cause) {
@@ -68,6 +76,11 @@ final class RestException extends RuntimeException {
             return 503;
         }
         return code < 1_000 ? code : code / 100;
+    }
+
+    /// Whether the cause is the size of the request or the state of the node, and not a record.
+    boolean isOfRequest() {
+        return status() == TOO_LARGE || status() >= 429;
     }
 
     String message() {

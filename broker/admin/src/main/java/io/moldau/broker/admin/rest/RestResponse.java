@@ -17,6 +17,8 @@ record RestResponse(
         @Nullable RestException failure,
         int storedRecords,
         int failedRecords) {
+    static final RestResponse EMPTY = new RestResponse(200, new TextContent.Whole(""), null, 0, 0);
+
     private static final int PIECE_CHARS = 8 << 10;
 
     static RestResponse of(Object json) {

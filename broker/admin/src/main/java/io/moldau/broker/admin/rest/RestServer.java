@@ -15,13 +15,16 @@ import io.moldau.broker.http.HttpExchange;
 import io.moldau.broker.http.HttpLimits;
 import io.moldau.broker.http.HttpReply;
 import io.moldau.broker.http.HttpService;
+import io.moldau.broker.http.HttpStream;
 import io.moldau.env.Clock;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.NullMarked;
@@ -54,6 +57,7 @@ public final class RestServer implements HttpService {
     private final ServiceLogin login;
     private final Backend backend;
     private final RestStats stats;
+    private final ToIntFunction<InetAddress> connectionLimits;
 
     /// Each request holds a permit.
     private final Semaphore running = new Semaphore(Integer.MAX_VALUE);
@@ -64,6 +68,7 @@ public final class RestServer implements HttpService {
             ServiceLogin login,
             RecordCodecs codecs,
             RestStats stats,
+            ToIntFunction<InetAddress> connectionLimits,
             Clock clock,
             int bodyBytesMax) {
         this.login = login;
@@ -75,6 +80,12 @@ public final class RestServer implements HttpService {
                         clock,
                         bodyBytesMax);
         this.stats = stats;
+        this.connectionLimits = connectionLimits;
+    }
+
+    @Override
+    public int connectionsMaxOf(InetAddress address) {
+        return connectionLimits.applyAsInt(address);
     }
 
     /// Rejects new requests, and waits briefly for the others, so that their clients learn which
@@ -96,11 +107,7 @@ public final class RestServer implements HttpService {
     public HttpReply respond(HttpExchange exchange) throws IOException {
         boolean isCounted = running.tryAcquire();
         try {
-            if (isStopping) {
-                throw new RestException(
-                        RestException.RETRIABLE,
-                        "This node is stopping, and has stored no record. Use another node.");
-            }
+            requireRunning();
             return authenticateAndHandle(exchange);
         } catch (RestException rejection) {
             return reply(RestResponse.of(rejection), JSON_HEADERS);
@@ -114,6 +121,19 @@ public final class RestServer implements HttpService {
         }
     }
 
+    private void requireRunning() {
+        if (isStopping) {
+            throw new RestException(
+                    RestException.RETRIABLE,
+                    "This node is stopping, and stores no more records. Use another node.");
+        }
+    }
+
+    private ApiCall callOf(Caller caller, HttpExchange exchange) {
+        var admitted = login.callOf(caller);
+        return new ApiCall(caller, admitted.cluster(), admitted.image(), exchange.memory());
+    }
+
     private HttpReply authenticateAndHandle(HttpExchange exchange) throws IOException {
         var user = login.authenticate(exchange);
         var caller =
@@ -124,8 +144,7 @@ public final class RestServer implements HttpService {
                         user.channel(),
                         Caller.PRODUCE_CLIENT_ID);
         exchange.memory().setClient(caller.clientName() + " records");
-        var admitted = login.callOf(caller);
-        var call = new ApiCall(caller, admitted.cluster(), admitted.image(), exchange.memory());
+        var call = callOf(caller, exchange);
         var match = find(exchange);
         var cluster = match.parameters().get("cluster");
         if (cluster != null && !cluster.equals(call.image().clusterId())) {
@@ -140,7 +159,11 @@ public final class RestServer implements HttpService {
             boolean isV2 =
                     match.route().isV2()
                             && !exchange.headers().get("Accept", "").equals("application/json");
-            return reply(response, isV2 ? V2_HEADERS : JSON_HEADERS);
+            var reply = reply(response, isV2 ? V2_HEADERS : JSON_HEADERS);
+            if (reply.body() instanceof HttpBody.Streamed) {
+                exchange.memory().keepBodyForResponse();
+            }
+            return reply;
         } finally {
             stats.onHandled(match.route(), backend.clock().monotonicNanos() - startNanos);
         }
@@ -177,6 +200,10 @@ public final class RestServer implements HttpService {
             }
             case V3_PRODUCE, V3_PRODUCE_BATCH -> {
                 V3Produce.checkType(mediaTypeOf(exchange));
+                var stream = exchange.stream();
+                if (stream != null && match.route() == RestRoute.V3_PRODUCE) {
+                    yield respondToStream(exchange, stream, call, topic);
+                }
                 var body = authorizeAndRead(exchange, call, topic);
                 var request = new V3Produce(new ProduceCall(call, topic, backend, body.length));
                 yield match.route() == RestRoute.V3_PRODUCE
@@ -218,31 +245,69 @@ public final class RestServer implements HttpService {
 
     private byte[] authorizeAndRead(HttpExchange exchange, ApiCall call, String topic)
             throws IOException {
+        admit(exchange, call, topic);
+        var body = exchange.body().read(backend.bodyBytesMax() + 1);
+        if (body.length > backend.bodyBytesMax()) {
+            throw RestException.bodyTooLarge(backend.bodyBytesMax());
+        }
+        checkAfterRead(call);
+        return body;
+    }
+
+    private void admit(HttpExchange exchange, ApiCall call, String topic) {
         call.authorize(AclOperation.WRITE, Resource.topic(topic), ApiKeys.PRODUCE);
-        int bytesMax = backend.bodyBytesMax();
-        if (Long.parseLong(exchange.headers().get("Content-Length", "0")) > bytesMax) {
-            throw bodyTooLarge();
+        if (Long.parseLong(exchange.headers().get("Content-Length", "0"))
+                > backend.bodyBytesMax()) {
+            throw RestException.bodyTooLarge(backend.bodyBytesMax());
         }
         backend.throttled().await(call.caller().principalName());
-        var body = exchange.body().read(bytesMax + 1);
-        if (body.length > bytesMax) {
-            throw bodyTooLarge();
-        }
-        // The client decides how long its body takes.
+    }
+
+    /// The client decides how long its body takes. The leaders check the ACLs again.
+    private void checkAfterRead(ApiCall call) {
         var user = call.caller().principal().getName();
         if (call.image().user(user) != null && call.cluster().image().user(user) == null) {
             throw new RestException(
                     RestException.NOT_AUTHORIZED,
                     "The user was removed while its request was running.");
         }
-        return body;
+        backend.throttled().rejectIfLong(call.caller().principalName());
     }
 
-    private RestException bodyTooLarge() {
-        return new RestException(
-                RestException.TOO_LARGE,
-                "The body must not exceed %s bytes. Send fewer records at a time, or raise http.produce.max.body.bytes."
-                        .formatted(backend.bodyBytesMax()));
+    /// Sends the results of all groups but the last, which is also the first with a failure.
+    private RestResponse respondToStream(
+            HttpExchange exchange, HttpStream stream, ApiCall first, String topic)
+            throws IOException {
+        admit(exchange, first, topic);
+        var groups = new V3Stream(stream, exchange.memory(), backend, this::requireRunning);
+        var response = produceGroup(first, topic, groups.nextGroup());
+        while (response.failure() == null && !groups.hasEnded()) {
+            stream.write(reply(response, JSON_HEADERS));
+            response = RestResponse.EMPTY; // Frees the records.
+            var group = groups.nextGroup();
+            if (group.length > 0) {
+                checkAfterRead(first);
+                authenticateAgain(exchange);
+                var call = callOf(first.caller(), exchange);
+                admit(exchange, call, topic);
+                response = produceGroup(call, topic, group);
+            }
+        }
+        return response;
+    }
+
+    private RestResponse produceGroup(ApiCall call, String topic, byte[] group) {
+        checkAfterRead(call);
+        return new V3Produce(new ProduceCall(call, topic, backend, group.length))
+                .respondToRecords(group);
+    }
+
+    /// A stream ends with its password or token. Kerberos would take its ticket for a replay.
+    private void authenticateAgain(HttpExchange exchange) {
+        var authorization = exchange.headers().get("Authorization", "");
+        if (!authorization.toLowerCase(Locale.ROOT).startsWith("negotiate")) {
+            var _ = login.authenticate(exchange);
+        }
     }
 
     @Override

@@ -49,15 +49,28 @@ final class ThrottledUsers {
                 return;
             }
             if (endMs - startMs > WAIT_MS_MAX) {
-                long seconds = Math.ceilDiv(remainingMs, 1_000);
-                throw ApiException.tooManyRequests(
-                        "The user has exceeded its quota, so no record is stored. Try again in %s s."
-                                .formatted(seconds),
-                        seconds);
+                throw rejection(remainingMs);
             }
             new CompletableFuture<Void>()
                     .completeOnTimeout(null, remainingMs, TimeUnit.MILLISECONDS)
                     .join();
         }
+    }
+
+    /// Like [#await], for a request that holds memory and so must not wait.
+    void rejectIfLong(String user) {
+        var endMs = endsMs.get(user);
+        long remainingMs = endMs == null ? 0 : endMs - clock.monotonicMs();
+        if (remainingMs > WAIT_MS_MAX) {
+            throw rejection(remainingMs);
+        }
+    }
+
+    private static ApiException rejection(long remainingMs) {
+        long seconds = Math.ceilDiv(remainingMs, 1_000);
+        return ApiException.tooManyRequests(
+                "The user has exceeded its quota, so no record is stored. Try again in %s s."
+                        .formatted(seconds),
+                seconds);
     }
 }

@@ -109,7 +109,7 @@ final class V3Record {
         return id;
     }
 
-    /// Returns null if that fails.
+    /// Returns null if the record's data or schema is wrong.
     @Nullable OutgoingRecord encode(ProduceCall call, int index) {
         try {
             ByteBuffer keyBytes = null;
@@ -127,6 +127,9 @@ final class V3Record {
                             new SimpleRecord(timestampMs, keyBytes, valueBytes, headers),
                             partition);
         } catch (RestException failure) {
+            if (failure.isOfRequest()) {
+                throw failure; // Later records would overtake one that the client sends again.
+            }
             encodingFailure = failure;
         }
         return encoded;
