@@ -187,7 +187,7 @@ public final class BatchValidator {
                 String message =
                         errors != null && errors.isFull()
                                 ? ""
-                                : "timestamp %s is outside the allowed range %s to %s"
+                                : "timestamp %s is outside the allowed range %s to %s (message.timestamp.before.max.ms and message.timestamp.after.max.ms)"
                                         .formatted(timestamp, oldest, newest);
                 errors = RecordErrors.add(errors, i, message, true);
             }

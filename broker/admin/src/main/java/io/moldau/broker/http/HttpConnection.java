@@ -219,6 +219,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private long discardedBytes;
     private boolean isAdvancing;
     private boolean hasReceivedBytes;
+    private boolean isDraining;
 
     HttpConnection(
             SocketChannel channel,
@@ -245,6 +246,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             toReadingHead();
         } else {
             toIdle();
+        }
+    }
+
+    /// Makes the current request the last one.
+    void closeAfterRequest() {
+        isDraining = true;
+        if (state == State.IDLE) {
+            close();
         }
     }
 
@@ -602,7 +611,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private HttpResponse withConnectionHeaders(Request current, HttpResponse head) {
-        if (!HttpUtil.isKeepAlive(current.head)) {
+        if (!staysOpenAfter(current)) {
             head.headers().set("Connection", "close");
         } else if (!current.head.protocolVersion().isKeepAliveDefault()) {
             head.headers()
@@ -610,6 +619,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     .set("Keep-alive", "timeout=" + limits.idle().toSeconds());
         }
         return head;
+    }
+
+    private boolean staysOpenAfter(Request current) {
+        return !isDraining && HttpUtil.isKeepAlive(current.head);
     }
 
     private void onSent(Request current) {
@@ -681,7 +694,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private void endRequest(Request current) {
         request = null;
-        if (HttpUtil.isKeepAlive(current.head)) {
+        if (staysOpenAfter(current)) {
             toIdle();
         } else {
             toClosing();

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,11 +63,13 @@ public final class HttpServer implements AutoCloseable {
     private final Options options;
     private final HttpService service;
     private final CompletableFuture<Started> started = new CompletableFuture<>();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
-    /// Confined to the event loop, as are the counts.
+    /// Confined to the event loop, as are the next two.
     private final Set<Channel> connections = new HashSet<>();
 
     private final Map<InetAddress, Integer> countsByAddress = new HashMap<>();
+    private boolean isDraining;
 
     private HttpServer(ServerSocketChannel socket, Options options, HttpService service)
             throws IOException {
@@ -136,7 +139,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void onAccepted(SocketChannel channel) {
-        if (connections.size() >= options.limits().connectionsMax()) {
+        if (isDraining || connections.size() >= options.limits().connectionsMax()) {
             var _ = channel.close();
             return;
         }
@@ -171,6 +174,7 @@ public final class HttpServer implements AutoCloseable {
     private void onClosed(Channel channel, InetAddress client) {
         connections.remove(channel);
         countsByAddress.computeIfPresent(client, (_, count) -> count == 1 ? null : count - 1);
+        completeIfDrained();
     }
 
     private void onEngine(
@@ -201,6 +205,34 @@ public final class HttpServer implements AutoCloseable {
     long bufferBytes() {
         var metric = started.join().allocator().metric();
         return metric.usedHeapMemory() + metric.usedDirectMemory();
+    }
+
+    /// Frees the port, and closes each connection when it has no request. Returns when all are
+    /// closed, or after `timeout`.
+    public void drain(Duration timeout) {
+        var _ =
+                started.thenCompose(server ->
+                                CompletableFuture.runAsync(
+                                        () -> startDraining(server.listener()), server.loop()))
+                        .thenCompose(_ -> drained)
+                        .exceptionally(_ -> null)
+                        .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                        .join();
+    }
+
+    private void startDraining(Channel listener) {
+        isDraining = true;
+        var _ = listener.close();
+        for (var connection : List.copyOf(connections)) {
+            connection.pipeline().get(HttpConnection.class).closeAfterRequest();
+        }
+        completeIfDrained();
+    }
+
+    private void completeIfDrained() {
+        if (isDraining && connections.isEmpty()) {
+            drained.complete(null);
+        }
     }
 
     /// Closes all connections and frees the port. Running handlers continue, without a client.

@@ -287,6 +287,23 @@ class HttpServerTest {
     }
 
     @Test
+    void drainingClosesIdleConnectionsAndWaitsForTheResponsesOfOthers() throws IOException {
+        var unused = connectWithoutTls();
+        var busy = send("GET /hangs HTTP/1.1||GET /next HTTP/1.1||");
+        await().until(() -> handled.get() == 1);
+
+        var drained = CompletableFuture.runAsync(() -> server.drain(LONG), threads);
+        assertThat(readAll(unused)).isEmpty();
+        assertThat(drained).isNotDone();
+        released.complete(null);
+
+        assertThat(readAll(busy)).contains("|Connection: close|").endsWith("<hangs>");
+        busy.close();
+        drained.join();
+        assertThat(handled).hasValue(1);
+    }
+
+    @Test
     void aResponseToHeadHasNoBodyAndKeepsTheConnection() throws IOException {
         var responses = readAll(send("HEAD /large HTTP/1.1||GET /a" + LAST + "|"));
 

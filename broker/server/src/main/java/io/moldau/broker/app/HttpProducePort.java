@@ -6,6 +6,7 @@ import io.moldau.broker.config.HttpEndpoint;
 import io.moldau.broker.config.definition.HttpProduceSettings;
 import io.moldau.broker.http.HttpMemory;
 import io.moldau.broker.metrics.MetricSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.NullMarked;
 /// The port on which clients produce over HTTP. A node without it loads none of its classes.
 @NullMarked
 final class HttpProducePort implements Subsystem {
+    private static final Duration DRAIN_TIMEOUT = Duration.ofMillis(2_500);
+
     private final NodeContext node;
     private final HttpEndpoint endpoint;
     private final RestStats stats = new RestStats();
@@ -43,7 +46,15 @@ final class HttpProducePort implements Subsystem {
                         node.clock(),
                         node.config().getInt(HttpProduceSettings.MAX_BODY_BYTES));
         var url = port.open(server, RestServer.LIMITS, memory);
-        node.components().<AutoCloseable>add(server::drain);
+        node.components().<AutoCloseable>add(() -> drain(server, port));
         return url;
+    }
+
+    /// Lets the clients of the running requests learn which records are stored.
+    private static void drain(RestServer server, ServicePort port) {
+        server.stop();
+        port.drain(DRAIN_TIMEOUT);
+        server.endRetries();
+        port.drain(DRAIN_TIMEOUT);
     }
 }

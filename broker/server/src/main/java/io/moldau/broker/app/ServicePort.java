@@ -16,10 +16,13 @@ import io.moldau.metadata.MinimumLevel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// Protects and binds an [HttpEndpoint].
 @NullMarked
@@ -31,6 +34,7 @@ final class ServicePort {
     private final SecuritySubsystem security;
     private final LoginPolicy policy;
     private final String name;
+    private @Nullable HttpServer server;
 
     ServicePort(NodeContext node, HttpEndpoint endpoint, SecuritySubsystem security) {
         this.node = node;
@@ -70,6 +74,11 @@ final class ServicePort {
         }
     }
 
+    /// See [HttpServer#drain]. The port must be open.
+    void drain(Duration timeout) {
+        Objects.requireNonNull(server).drain(timeout);
+    }
+
     /// Binds the port, and returns the URL under which a client on this machine reaches it.
     ///
     /// @throws StartupException if the port cannot be bound, or must not be
@@ -100,7 +109,8 @@ final class ServicePort {
                         task -> Thread.ofVirtual().name(name).start(task),
                         memory);
         try {
-            var bound = node.components().add(HttpServer.open(address, options, service)).address();
+            server = node.components().add(HttpServer.open(address, options, service));
+            var bound = server.address();
             var host = bound.getAddress().isAnyLocalAddress() ? "localhost" : listen.host();
             return (tlsListener.isPresent() ? "https://" : "http://")
                     + new HostPort(host, bound.getPort());

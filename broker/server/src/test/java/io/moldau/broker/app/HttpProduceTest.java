@@ -437,7 +437,8 @@ class HttpProduceTest {
                     json   | {'records':[{'value':1}                             | 400   | incomplete
                     json   | {'records':[{'value':01}]}                          | 400   | not JSON
                     json   | {'records':[{'value':1}]}{}                         | 400   | More text
-                    json   | {'records':[]}                                      | 422   | no 'records'
+                    json   | {'records':[{'value':NaN}]}                         | 400   | token 'NaN'.
+                    json   | {'records':[]}                                      | 422   | one element in 'records'
                     json   | {'records':[{'value':1},{}]}                        | 422   | needs a 'key'
                     json   | {'records':[{'valeu':1}]}                           | 422   | 'valeu' is unknown
                     json   | {'records':[{'value':1,'value':2}]}                 | 422   | repeated
@@ -451,6 +452,8 @@ class HttpProduceTest {
                     avro   | {'records':[{'value':1}],'value_schema':'{'}        | 42207 | rejected
                     xml    | {'records':[{'value':1}]}                           | 415   | Content-Type
                     v3     | ` `                                                 | 42206 | no body
+                    v3     | [{'value':null}]                                    | 422   | records:batch
+                    v3     | {'value':null,'timestamp':'2999-01-01T00:00:00Z'}   | 40002 | after.max.ms
                     v3     | {}                                                  | 422   | needs a 'key'
                     v3     | {'value':{'type':'JSON'}}                           | 422   | no 'data'
                     v3     | {'value':{'type':'XML','data':1}}                   | 422   | not one of
@@ -615,6 +618,26 @@ class HttpProduceTest {
             }
 
             await().ignoreExceptions().until(() -> statusOfRoot(client) == 405);
+        }
+    }
+
+    @Test
+    void aNodeThatStopsRespondsToItsRunningRequests() throws Exception {
+        var settings = new HashMap<>(RestTestClient.ENABLED);
+        settings.put("log.dir", directory.resolve("stopping").toString());
+        var node = InProcessNodes.startNode(settings);
+        var stopping = new FutureTask<>(node::shutDown);
+        var client = RestTestClient.of(node);
+        try (var stream = client.stream("last")) {
+            assertThat(stream.send(json(0)).status()).isEqualTo(200);
+            assertThat(stream.chunk()).contains("'offset':0,");
+
+            Thread.ofPlatform().start(stopping);
+
+            assertThat(stream.chunk()).contains("50003", "stopping");
+        } finally {
+            stopping.run();
+            stopping.get();
         }
     }
 

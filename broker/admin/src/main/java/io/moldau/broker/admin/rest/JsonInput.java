@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ final class JsonInput {
 
     private static final StreamReadConstraints CONSTRAINTS =
             StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build();
+
+    /// Names a feature of Jackson, which no user can enable.
+    private static final Pattern PARSER_ADVICE = Pattern.compile(": enable `.*| \\(not recognized as one.*");
 
     @FunctionalInterface
     interface Reader<T> {
@@ -108,11 +112,10 @@ final class JsonInput {
             var context =
                     "The body is not JSON"
                             + (location == null ? "" : " at byte " + location.getByteOffset());
+            var reason = PARSER_ADVICE.matcher(malformed.getOriginalMessage()).replaceAll("");
             throw new RestException(
                     RestException.MALFORMED,
-                    String.valueOf(
-                            CodecException.of(context, malformed.getOriginalMessage())
-                                    .getMessage()));
+                    String.valueOf(CodecException.of(context, reason).getMessage()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read an array", e);
         }
@@ -140,6 +143,10 @@ final class JsonInput {
     boolean nextElement() throws IOException {
         var token = parser.nextToken();
         return token != null && token != JsonToken.END_ARRAY;
+    }
+
+    boolean isArray() {
+        return parser.currentToken() == JsonToken.START_ARRAY;
     }
 
     boolean isNull() {

@@ -177,6 +177,11 @@ final class ProduceCall {
     /// Another node may just have created the topic, or a partition.
     private TopicImage topicFor(List<OutgoingRecord> records) {
         var known = call.cluster().image().topic(topic);
+        if (known != null && known.internal()) {
+            throw new RestException(
+                    RestException.REJECTED_BY_KAFKA,
+                    "Topic %s is internal, so clients cannot produce to it.".formatted(topic));
+        }
         if (known != null && hasPartitions(known, records)) {
             return known;
         }

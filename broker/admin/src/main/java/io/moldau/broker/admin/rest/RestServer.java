@@ -22,8 +22,6 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -42,7 +40,6 @@ public final class RestServer implements HttpService {
                     /* message= */ Duration.ofMinutes(2),
                     /* handler= */ Duration.ofSeconds(60));
 
-    private static final long DRAIN_TIMEOUT_MS = 2_500;
     private static final Map<String, String> V2_HEADERS = headers("application/vnd.kafka.v2+json");
     private static final Map<String, String> JSON_HEADERS = headers("application/json");
 
@@ -58,9 +55,6 @@ public final class RestServer implements HttpService {
     private final Backend backend;
     private final RestStats stats;
     private final ToIntFunction<InetAddress> connectionLimits;
-
-    /// Each request holds a permit.
-    private final Semaphore running = new Semaphore(Integer.MAX_VALUE);
 
     private volatile boolean isStopping;
 
@@ -88,24 +82,18 @@ public final class RestServer implements HttpService {
         return connectionLimits.applyAsInt(address);
     }
 
-    /// Rejects new requests, and waits briefly for the others, so that their clients learn which
-    /// records are stored.
-    public void drain() throws InterruptedException {
+    /// Rejects new requests, and ends the streams.
+    public void stop() {
         isStopping = true;
-        awaitRequests();
-        backend.producer().stop();
-        awaitRequests();
     }
 
-    private void awaitRequests() throws InterruptedException {
-        if (running.tryAcquire(Integer.MAX_VALUE, DRAIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
-            running.release(Integer.MAX_VALUE);
-        }
+    /// Makes the running requests respond, also if they lack the result of a record.
+    public void endRetries() {
+        backend.producer().stop();
     }
 
     @Override
     public HttpReply respond(HttpExchange exchange) throws IOException {
-        boolean isCounted = running.tryAcquire();
         try {
             requireRunning();
             return authenticateAndHandle(exchange);
@@ -116,8 +104,6 @@ public final class RestServer implements HttpService {
                 exchange.responseHeaders().set("Retry-After", rejection.retryAfterS());
             }
             return reply(RestResponse.of(RestException.of(rejection)), JSON_HEADERS);
-        } finally {
-            running.release(isCounted ? 1 : 0);
         }
     }
 
@@ -265,6 +251,7 @@ public final class RestServer implements HttpService {
 
     /// The client decides how long its body takes. The leaders check the ACLs again.
     private void checkAfterRead(ApiCall call) {
+        requireRunning();
         var user = call.caller().principal().getName();
         if (call.image().user(user) != null && call.cluster().image().user(user) == null) {
             throw new RestException(

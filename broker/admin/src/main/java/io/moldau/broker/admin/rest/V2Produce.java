@@ -158,7 +158,7 @@ final class V2Produce {
             }
         }
         if (records.isEmpty()) {
-            throw new RestException(RestException.INVALID, "The request has no 'records'.");
+            throw new RestException(RestException.INVALID, "The request needs at least one element in 'records'.");
         }
         return records;
     }

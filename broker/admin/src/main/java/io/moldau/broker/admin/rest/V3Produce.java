@@ -64,6 +64,9 @@ final class V3Produce {
     }
 
     private List<V3Record> readRecords(JsonInput in) throws IOException {
+        if (in.isArray()) {
+            throw in.invalid("Send the records one after the other without an array, or use records:batch");
+        }
         var records = new ArrayList<V3Record>();
         do {
             records.add(new V3Record(in, call, false));
@@ -92,7 +95,7 @@ final class V3Produce {
             }
         }
         if (records.isEmpty()) {
-            throw invalidBatch("The request has no 'entries'.");
+            throw invalidBatch("The request needs at least one element in 'entries'.");
         }
         return records;
     }
