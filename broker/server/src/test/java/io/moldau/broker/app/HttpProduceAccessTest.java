@@ -140,10 +140,11 @@ class HttpProduceAccessTest {
                 .allMatch(response -> response.startsWith("403 ") && !response.contains("secret"));
     }
 
-    private static void limit(String user) throws Exception {
+    /// @param bytesPerSecond null removes the quota
+    private static void limit(String user, Double bytesPerSecond) throws Exception {
         try (var admin = nodes.clients().admin()) {
             var entity = Map.of("user", user, "client-id", "moldau-http-produce");
-            var rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1_000.0);
+            var rate = new ClientQuotaAlteration.Op("producer_byte_rate", bytesPerSecond);
             admin.alterClientQuotas(
                             List.of(
                                     new ClientQuotaAlteration(
@@ -156,7 +157,7 @@ class HttpProduceAccessTest {
     @Test
     void aRequestThatBeganBeforeTheQuotaWasExceededIsRejected() throws Exception {
         var user = user("early", AclOperation.WRITE);
-        limit("early");
+        limit("early", 1_000.0);
         var large = "{'records':[{'value':'" + "x".repeat(200_000) + "'}]}";
         assertThat(user.get("/")).startsWith("200 "); // Verifies the password.
 
@@ -167,6 +168,19 @@ class HttpProduceAccessTest {
             assertThat(early.send("").status()).isEqualTo(429);
         }
         assertThat(nodes.clients().read("early")).hasSize(1);
+    }
+
+    @Test
+    void theThrottleTimeEndsWithItsQuota() throws Exception {
+        var user = user("freed", AclOperation.WRITE);
+        limit("freed", 1_000.0);
+        var large = "{'records':[{'value':'" + "x".repeat(200_000) + "'}]}";
+        assertThat(user.v2("json", "freed", large)).startsWith("200 ");
+        assertThat(user.v2("json", "freed", ONE_RECORD)).startsWith("429 ");
+
+        limit("freed", null);
+
+        assertThat(user.v2("json", "freed", ONE_RECORD)).startsWith("200 ");
     }
 
     @Test
@@ -185,7 +199,7 @@ class HttpProduceAccessTest {
     @Test
     void aUserThatIsFarOverItsQuotaIsToldWhenToTryAgain() throws Exception {
         var user = user("limited", AclOperation.WRITE);
-        limit("limited");
+        limit("limited", 1_000.0);
         var large = "{'records':[{'value':'" + "x".repeat(200_000) + "'}]}";
 
         assertThat(user.v2("json", "limited", large)).startsWith("200 ");

@@ -288,7 +288,9 @@ class HttpProduceTest {
         try (var stream = rest.stream(topic)) {
             assertThat(stream.send(json(0)).status()).isEqualTo(200);
             assertThat(stream.chunk()).contains("'offset':0,");
-            assertThat(stream.send(record).chunk()).startsWith("{'error_code':" + code);
+            assertThat(stream.send(record).chunk())
+                    .startsWith("{'error_code':" + code)
+                    .endsWith("}\r\n");
             assertThatThrownBy(stream.send(json(1)).send("")::chunk)
                     .isInstanceOf(EOFException.class);
         }

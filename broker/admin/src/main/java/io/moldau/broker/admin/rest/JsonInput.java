@@ -29,7 +29,8 @@ final class JsonInput {
             StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build();
 
     /// Names a feature of Jackson, which no user can enable.
-    private static final Pattern PARSER_ADVICE = Pattern.compile(": enable `.*| \\(not recognized as one.*");
+    private static final Pattern PARSER_ADVICE =
+            Pattern.compile(": enable `.*| \\(not recognized as one.*");
 
     @FunctionalInterface
     interface Reader<T> {

@@ -170,7 +170,7 @@ final class ProduceCall {
         if (!records.isEmpty()) {
             int throttleMs =
                     backend.producer().produce(call, topicFor(records), records, deadlineMs);
-            backend.throttled().throttle(call.caller().principalName(), throttleMs);
+            backend.throttled().throttle(call, throttleMs);
         }
     }
 

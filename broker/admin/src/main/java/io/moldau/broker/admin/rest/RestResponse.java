@@ -25,8 +25,9 @@ record RestResponse(
         return new RestResponse(200, Json.content(json), null, 0, 0);
     }
 
+    /// The body is a line, because it may end a stream.
     static RestResponse of(RestException failure) {
-        var json = appendError(new StringBuilder("{"), failure).append('}').toString();
+        var json = appendError(new StringBuilder("{"), failure).append("}\r\n").toString();
         return new RestResponse(failure.status(), new TextContent.Whole(json), failure, 0, 0);
     }
 

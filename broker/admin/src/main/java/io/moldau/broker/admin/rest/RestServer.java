@@ -246,7 +246,7 @@ public final class RestServer implements HttpService {
                 > backend.bodyBytesMax()) {
             throw RestException.bodyTooLarge(backend.bodyBytesMax());
         }
-        backend.throttled().await(call.caller().principalName());
+        backend.throttled().await(call);
     }
 
     /// The client decides how long its body takes. The leaders check the ACLs again.
@@ -258,7 +258,7 @@ public final class RestServer implements HttpService {
                     RestException.NOT_AUTHORIZED,
                     "The user was removed while its request was running.");
         }
-        backend.throttled().rejectIfLong(call.caller().principalName());
+        backend.throttled().rejectIfLong(call);
     }
 
     /// Sends the results of all groups but the last, which is also the first with a failure.

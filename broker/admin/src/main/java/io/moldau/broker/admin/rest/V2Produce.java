@@ -158,7 +158,8 @@ final class V2Produce {
             }
         }
         if (records.isEmpty()) {
-            throw new RestException(RestException.INVALID, "The request needs at least one element in 'records'.");
+            throw new RestException(
+                    RestException.INVALID, "The request needs at least one element in 'records'.");
         }
         return records;
     }

@@ -65,7 +65,8 @@ final class V3Produce {
 
     private List<V3Record> readRecords(JsonInput in) throws IOException {
         if (in.isArray()) {
-            throw in.invalid("Send the records one after the other without an array, or use records:batch");
+            throw in.invalid(
+                    "Send the records one after the other without an array, or use records:batch");
         }
         var records = new ArrayList<V3Record>();
         do {
