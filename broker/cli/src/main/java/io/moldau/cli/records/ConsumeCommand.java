@@ -5,10 +5,10 @@ import io.moldau.broker.admin.model.RecordModel.SearchScope;
 import io.moldau.broker.records.filter.RecordSelector;
 import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.value.CodecException;
+import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ControllingTerminal;
-import io.moldau.cli.common.LeaderNotices;
 import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.ProgressLine;
@@ -247,7 +247,8 @@ public final class ConsumeCommand extends MoldauCommand {
         try (shutdown;
                 var consumer =
                         new KafkaConsumer<>(
-                                properties, pollLimit.deserializer(), pollLimit.deserializer())) {
+                                properties, pollLimit.deserializer(), pollLimit.deserializer());
+                var uncommitted = end != null && end.waits() ? readUncommitted(properties) : null) {
             shutdown.watch(consumer);
             var out = new RecordOutput(session());
             var progress = commits ? new PrintedOffsetTracker(consumer) : null;
@@ -255,7 +256,16 @@ public final class ConsumeCommand extends MoldauCommand {
                 shutdown.reportRepeats(session().err(), progress::uncommittedRecords);
             }
             try {
-                consume(consumer, target, end, printer, out, progress);
+                var partitions =
+                        new ConsumedPartitions(
+                                consumer,
+                                uncommitted == null ? consumer : uncommitted,
+                                topics.stream()
+                                        .flatMap(topic -> partitions(consumer, topic).stream())
+                                        .toList(),
+                                end,
+                                session());
+                consume(consumer, target, partitions, printer, out, progress);
             } catch (WakeupException _) {
                 // A signal ends the command normally.
                 if (end != null) {
@@ -274,22 +284,21 @@ public final class ConsumeCommand extends MoldauCommand {
         }
     }
 
+    private static KafkaConsumer<byte[], byte[]> readUncommitted(Map<?, ?> properties) {
+        var settings = new HashMap<Object, Object>(properties);
+        settings.remove("group.id");
+        settings.put("isolation.level", "read_uncommitted");
+        return ByteClients.consumer(settings);
+    }
+
     private void consume(
             KafkaConsumer<byte[], byte[]> consumer,
             OffsetTarget target,
-            @Nullable ReadEnd end,
+            ConsumedPartitions partitions,
             RecordPrinter printer,
             RecordOutput out,
             @Nullable PrintedOffsetTracker progress)
             throws IOException {
-        var partitions =
-                new ConsumedPartitions(
-                        consumer,
-                        topics.stream()
-                                .flatMap(topic -> partitions(consumer, topic).stream())
-                                .toList(),
-                        end,
-                        new LeaderNotices(session(), LeaderNotices.OTHERS_ARE_READ));
         if (group == null) {
             partitions.assign(target);
         } else {

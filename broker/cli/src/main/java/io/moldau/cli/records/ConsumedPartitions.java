@@ -3,6 +3,7 @@ package io.moldau.cli.records;
 import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.broker.text.NameLists;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.LeaderNotices;
 import java.time.Duration;
 import java.util.Collection;
@@ -30,6 +31,12 @@ final class ConsumedPartitions {
     private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
     private final Consumer<?, ?> consumer;
+
+    /// Resolves the start and the end. With `read_committed`, it would limit both to the first open
+    /// transaction.
+    private final Consumer<?, ?> lookups;
+
+    private final CliSession session;
     private final List<TopicPartition> all;
     private final LeaderNotices notices;
 
@@ -50,23 +57,42 @@ final class ConsumedPartitions {
 
     ConsumedPartitions(
             Consumer<?, ?> consumer,
+            Consumer<?, ?> lookups,
             List<PartitionInfo> partitions,
             @Nullable ReadEnd end,
-            LeaderNotices notices) {
+            CliSession session) {
         this.consumer = consumer;
+        this.lookups = lookups;
+        this.session = session;
+        notices = new LeaderNotices(session, LeaderNotices.OTHERS_ARE_READ);
         all =
                 partitions.stream()
                         .map(info -> new TopicPartition(info.topic(), info.partition()))
                         .toList();
         waiting.addAll(notices.check(partitions).partitions());
-        this.notices = notices;
         this.end = end;
         resolveEnds();
     }
 
     private void resolveEnds() {
-        if (ends == null && end != null && end.isDue()) {
-            ends = end.resolve(consumer, findEnds());
+        if (ends != null || end == null || !end.isDue()) {
+            return;
+        }
+        var readable = findEnds();
+        ends = end.resolve(lookups, end.waits() ? lookups.endOffsets(readable.keySet()) : readable);
+        if (end.waits()) {
+            reportOpenTransactions();
+        }
+    }
+
+    private void reportOpenTransactions() {
+        var stable = new HashMap<>(consumer.endOffsets(started(all)));
+        stable.entrySet().removeIf(each -> each.getValue() >= endOf(each.getKey()));
+        if (!stable.isEmpty()) {
+            session.err()
+                    .println(
+                            "moldau: Waiting for an open transaction in %s; 'moldau transactions list' shows it."
+                                    .formatted(NameLists.summary(stable.keySet())));
         }
     }
 
@@ -120,13 +146,13 @@ final class ConsumedPartitions {
     }
 
     private void seek(Collection<TopicPartition> partitions, OffsetTarget position) {
-        var starts = consumer.beginningOffsets(partitions);
-        var logEnds = consumer.endOffsets(partitions);
+        var starts = lookups.beginningOffsets(partitions);
+        var logEnds = lookups.endOffsets(partitions);
         var times = new HashMap<TopicPartition, Long>();
         if (position instanceof OffsetTarget.Since(var timestampMs)) {
             partitions.forEach(partition -> times.put(partition, timestampMs));
         }
-        var offsetsForTimes = consumer.offsetsForTimes(times);
+        var offsetsForTimes = lookups.offsetsForTimes(times);
         for (var partition : partitions) {
             long start = starts.get(partition);
             long end = logEnds.get(partition);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Where a read ends: `--exit` and `--until`. A time stands for the same offset as it does at the
 /// start of a read, so adjacent periods neither omit nor repeat a record.
 ///
-/// @param waits whether a time in the future is awaited
+/// @param waits whether a time in the future, and the transactions before the end, are awaited
 @NullMarked
 record ReadEnd(OffsetTarget position, boolean waits) {
     static final ReadEnd CURRENT = new ReadEnd(new OffsetTarget.Latest(), false);

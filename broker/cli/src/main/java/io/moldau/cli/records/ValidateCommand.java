@@ -10,7 +10,6 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
-import io.moldau.cli.common.LeaderNotices;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.ProgressLine;
@@ -103,9 +102,10 @@ public final class ValidateCommand extends FormattedCommand {
             var partitions =
                     new ConsumedPartitions(
                             consumer,
+                            consumer,
                             consumer.partitionsFor(topic),
                             ReadEnd.CURRENT,
-                            new LeaderNotices(session(), LeaderNotices.OTHERS_ARE_READ));
+                            session());
             partitions.assign(OffsetArguments.parse(start, this::printNotice));
             // After the end offsets, so that it has the schemas of all records before them.
             var registry = new RegistrySnapshot(transport);
