@@ -118,6 +118,8 @@ public final class Decoder {
     /// Tells from a result of [#decode] whether the data is at fault.
     Decodability check(Decoded decoded, ByteBuffer bytes, Header[] headers) {
         return switch (decoded) {
+            case Decoded.Value value when value.format() == guessed ->
+                    expected.checkGuess(value.format());
             case Decoded.Value value -> new Decodability.Decodes(value.format());
             case Decoded.Plain _ -> expected.check(bytes);
             case Decoded.Failed(var cause, _) ->

@@ -72,11 +72,22 @@ final class ExpectedFormat {
         return Boolean.TRUE.equals(hasSubject);
     }
 
+    /// Checks data that looks like a number or a UUID, as a few stray bytes can.
+    Decodability checkGuess(DataFormat format) {
+        try {
+            return schemas != null && hasSubject()
+                    ? lacksSubject(schemas)
+                    : new Decodability.Decodes(format);
+        } catch (CodecException unknown) {
+            return new Decodability.Unknown(unknown);
+        }
+    }
+
     /// Checks data that names no schema.
     Decodability check(ByteBuffer bytes) {
         try {
             if (schemas != null && hasSubject()) {
-                return lacksSchema("the topic has the subject '%s'".formatted(schemas.subject()));
+                return lacksSubject(schemas);
             }
             if (isUsual(withSchema)) {
                 return lacksSchema("those of most records do");
@@ -103,6 +114,10 @@ final class ExpectedFormat {
 
     private boolean isUsual(int count) {
         return count > 0 && 2 * count >= sampled;
+    }
+
+    private Decodability lacksSubject(TopicSchemas topic) {
+        return lacksSchema("the topic has the subject '%s'".formatted(topic.subject()));
     }
 
     private Decodability lacksSchema(String evidence) {

@@ -87,7 +87,8 @@ public final class RecordView {
         }
         var decoder = part == RecordPart.KEY ? decoders.key() : decoders.value();
         var result = decoder.check(decoded, bytes(part), headers);
-        if (decoded instanceof Decoded.Plain && result instanceof Decodability.Fails(var cause)) {
+        if (!(decoded instanceof Decoded.Failed)
+                && result instanceof Decodability.Fails(var cause)) {
             if (part == RecordPart.KEY) {
                 decodedKey = new Decoded.Failed(cause, true);
             } else {

@@ -56,6 +56,14 @@ class DecodabilityTest {
     }
 
     @Test
+    void aNumberDoesNotDecodeInATopicWithASubject() {
+        byte[] number = {0, 0, 0, 7};
+
+        assertThat(check("orders", DataFormat.AUTO, number)).containsExactly("Fails");
+        assertThat(check("other", DataFormat.AUTO, number)).containsExactly("Decodes");
+    }
+
+    @Test
     void noRecordFailsBecauseTheRegistryIsUnreachable() {
         registry.close();
 
