@@ -68,6 +68,15 @@ step("a stopped search does not say that no record matches", async () => {
   await shows("No record matches the search");
 });
 
+step("a list that could not be read is read when the node responds again", async () => {
+  await open("groups");
+  await page.route(/topics\/orders\/records/, (route) => route.abort());
+  await open("records/orders");
+  await shows("This node is not responding.");
+  await page.unrouteAll({ behavior: "ignoreErrors" });
+  await shows(/^7 records/);
+});
+
 step("an export just after typing a search has only its records", async () => {
   await open("topics/orders/records");
   await shows(/^7 records/);

@@ -6,7 +6,7 @@ const PAGE_RECORDS = 50;
 const TAIL_RECORDS_MAX = 200;
 const TAIL_WAIT_MS = 5000;
 const TAIL_PAUSE_MS = 300;
-const TAIL_RETRY_MS = 2000;
+const RETRY_MS = 2000;
 const SCHEMA_RETRY_MS = 1000;
 const SCHEMA_RETRIES_MAX = 12;
 const NOTICES_MAX = 40;
@@ -112,12 +112,33 @@ export function useRecordReader(query, live, revision) {
     }
   };
 
+  /**
+   * Repeats a request, and shows its error, until it succeeds or cannot succeed later.
+   * @param {typeof query} request
+   * @param {AbortSignal} signal
+   */
+  const load = async (request, signal) => {
+    for (;;) {
+      const result = await call("GET /topics/{topic}/records", request, signal).catch(toApiError);
+      signal.throwIfAborted();
+      if (!(result instanceof Error)) {
+        return result;
+      }
+      if (!isTransient(result)) {
+        throw result;
+      }
+      setState((old) => ({ ...old, error: result }));
+      do {
+        await delay(RETRY_MS);
+      } while (document.hidden && !signal.aborted);
+    }
+  };
+
   /** @param {AbortSignal} signal */
   const readPage = async (signal) => {
     for (let missing = PAGE_RECORDS, scanned = 0; missing > 0 && scanned < SEARCH_BYTES_MAX; ) {
       const request = { ...query, cursor: cursor.current, limit: missing };
-      const page = await call("GET /topics/{topic}/records", request, signal);
-      signal.throwIfAborted();
+      const page = await load(request, signal);
       cursor.current = page.cursor;
       add(page, (shown) => [...shown, ...page.records]);
       awaitSchemas(request, page.records, signal);
@@ -135,8 +156,7 @@ export function useRecordReader(query, live, revision) {
     const request = isFirst
       ? { ...query, limit: 20 }
       : { ...query, cursor: cursor.current, limit: TAIL_RECORDS_MAX, waitMs: TAIL_WAIT_MS };
-    const page = await call("GET /topics/{topic}/records", request, signal);
-    signal.throwIfAborted();
+    const page = await load(request, signal);
     // A topic that is faster than the tail is read from its end again.
     cursor.current = isFirst || page.stoppedBy === "limit" ? page.tailCursor : page.cursor;
     if (!isFirst && page.stoppedBy === "limit") {
@@ -150,19 +170,10 @@ export function useRecordReader(query, live, revision) {
   /** @param {AbortSignal} signal */
   const tail = async (signal) => {
     while (!signal.aborted) {
-      try {
-        if (!document.hidden) {
-          await readNewRecords(signal);
-        }
-        await delay(TAIL_PAUSE_MS);
-      } catch (thrown) {
-        const error = toApiError(thrown);
-        if (signal.aborted || !isTransient(error)) {
-          throw error;
-        }
-        setState((old) => ({ ...old, error }));
-        await delay(TAIL_RETRY_MS);
+      if (!document.hidden) {
+        await readNewRecords(signal);
       }
+      await delay(TAIL_PAUSE_MS);
     }
   };
 
