@@ -193,7 +193,7 @@ public final class GroupsCommand extends CommandGroup {
                                     "moldau: The age of the oldest unread record of group %s is unknown for some partitions. %s"
                                             .formatted(group.groupId(), reason)));
             var uncommitted =
-                    committed.keySet().containsAll(partitions)
+                    committed.isEmpty() || committed.keySet().containsAll(partitions)
                             ? Map.<TopicPartition, PartitionLag>of()
                             : LagReport.find(diagnostics(admin), group.groupId())
                                     .map(LagReport::uncommitted)

@@ -5,10 +5,8 @@ import io.moldau.metadata.ConsumerGroupImage;
 import io.moldau.metadata.GroupImage;
 import io.moldau.metadata.streams.StreamsGroupImage;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.types.SchemaException;
@@ -26,13 +24,6 @@ public final class AssignedPartitions {
         static Client ofMember(String id, String host) {
             return new Client(id, host.substring(host.indexOf('/') + 1));
         }
-    }
-
-    static Set<String> groups(ClusterImage image) {
-        var groups = new HashSet<>(image.groupIds());
-        groups.addAll(image.consumerGroups().keySet());
-        groups.addAll(image.streamsGroups().keySet());
-        return groups;
     }
 
     /// Is true for any share group, whose members the metadata does not have.

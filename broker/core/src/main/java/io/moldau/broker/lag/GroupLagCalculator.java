@@ -182,7 +182,8 @@ public final class GroupLagCalculator {
                 otherGroups.add(group);
             }
         }
-        addUncommitted(AssignedPartitions.groups(replicaManager.image()), positions);
+        // A group without any offset may read everything, and not be meant to commit.
+        addUncommitted(offsets.get().groups(), positions);
         var lags = await.apply(lookUp(positions));
         updateCache(lags);
         var ranges = await.apply(lookUp(otherGroups.isEmpty() ? List.of() : startPositions()));

@@ -74,7 +74,7 @@ class PoisonRecordTest {
                         directory.resolve("root.properties"),
                         clients.settings().entrySet().stream().map(Object::toString).toList());
         connection = " -b %s --command-config %s".formatted(nodes.bootstrap(), file);
-        Stream.of("billing", "batch", "stopped", "valid", "markers")
+        Stream.of("billing", "batch", "stopped", "valid", "markers", "broadcast")
                 .forEach(topic -> clients.createTopic(topic, 1));
         Stream.of("classic", "consumer", "latest").forEach(topic -> clients.createTopic(topic, 3));
         try (var producer = clients.producer()) {
@@ -82,6 +82,7 @@ class PoisonRecordTest {
                 send(producer, topic, 0, order(0), order(1), order(2), POISON, order(4));
             }
             send(producer, "valid", 0, order(0), order(1), order(2));
+            send(producer, "broadcast", 0, order(0), order(1));
             for (var topic : List.of("classic", "consumer", "latest")) {
                 for (int partition = 0; partition < 3; partition++) {
                     send(producer, topic, partition, order(0), order(1), order(2), order(3));
@@ -92,10 +93,17 @@ class PoisonRecordTest {
         Map.of("batch", 1, "stopped", 3, "valid", 1, "markers", 1, "classic", 1, "consumer", 1)
                 .forEach((group, offset) ->
                         clients.commit(group, new TopicPartition(group, 0), offset));
-        for (var group : List.of("batch", "valid", "markers", "classic", "consumer", "latest")) {
-            members.put(group, join(group));
-        }
-        members.put("billing", join("billing"));
+        clients.commit("latest", new TopicPartition("latest", 0), 4);
+        Stream.of(
+                        "billing",
+                        "batch",
+                        "valid",
+                        "markers",
+                        "classic",
+                        "consumer",
+                        "latest",
+                        "broadcast")
+                .forEach(group -> members.put(group, join(group)));
         bill(3);
         for (var group : List.of("billing", "batch", "stopped", "valid", "markers")) {
             await().atMost(TIMEOUT).until(() -> hasCurrentSample(group));
@@ -285,6 +293,36 @@ class PoisonRecordTest {
     }
 
     @Test
+    void withAnUnknownIsolationLevelACommittedPoisonRecordPrecedesAnAbortedOne() {
+        clients.commit("absent", new TopicPartition("markers", 0), 1);
+
+        var position = position("absent");
+
+        assertThat(position.skipCommand()).contains("--offset 4 ");
+        assertThat(position.message())
+                .contains("Offset 2 does not decode either, but is aborted")
+                .doesNotContain("format may have changed");
+    }
+
+    @Test
+    void withAnUnknownIsolationLevelAnAbortedPoisonRecordIsShownIfItIsTheOnlyOne() {
+        clients.createTopic("aborted", 1);
+        try (var producer = clients.with("transactional.id", "aborter").producer()) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            send(producer, "aborted", 0, POISON, order(1));
+            producer.abortTransaction();
+            producer.beginTransaction();
+            send(producer, "aborted", 0, order(3));
+            producer.commitTransaction();
+        }
+        clients.commit("aborted", new TopicPartition("aborted", 0), 0);
+
+        assertThat(moldau("groups explain aborted -t aborted:0").assertSuccess())
+                .contains("The record is aborted", "read_uncommitted -o 0 --until 1 ", "--offset 0 ");
+    }
+
+    @Test
     void aRecordThatDecodesIsShownWithADoubt() {
         assertThat(moldau("groups explain valid").assertSuccess())
                 .contains("It decodes as json.", "value   {\"id\":1}", "may be at a later record")
@@ -367,6 +405,19 @@ class PoisonRecordTest {
     }
 
     @Test
+    void aGroupThatNeverCommitsHasNoLagAndNoRecordToSkip() {
+        var summary = root.call(ApiRoutes.GROUP, new GroupRequest("broadcast")).summary();
+
+        assertThat(summary.lagRecords()).isNull();
+        assertThat(summary.progress()).isEqualTo("no_commit");
+        assertThat(root.send(ApiRoutes.NODE_METRICS, new NodeRequest(1)).body())
+                .doesNotContainPattern("kafka_consumergroup_lag\\w*\\{consumergroup=..broadcast");
+        assertThat(moldau("groups explain broadcast").assertSuccess())
+                .contains("has never committed")
+                .doesNotContain("groups skip");
+    }
+
+    @Test
     void theRecordsBeforeAMemberThatStartedAtTheEndAreNoLag() {
         var request = new GroupRequest("latest");
         assertThat(root.call(ApiRoutes.GROUP, request).summary().lagRecords()).isZero();
@@ -378,7 +429,8 @@ class PoisonRecordTest {
         assertThat(root.call(ApiRoutes.GROUP, request).summary().lagRecords()).isEqualTo(2);
         assertThat(moldau("groups explain latest -t latest:1").assertSuccess())
                 .contains("Its next record has offset 4.", "seems to have started at offset 4")
-                .contains("--offset 0-4 ");
+                .contains("also save and skip the offsets 0 to 3")
+                .contains("-o 0 --until 5 ", "--offset 0-4 ");
     }
 
     @Test

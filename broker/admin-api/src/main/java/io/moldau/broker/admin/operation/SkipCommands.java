@@ -23,12 +23,16 @@ public final class SkipCommands {
     }
 
     /// Returns the command that writes those records to a file, which `produce` can read.
-    public static String save(TopicPartition partition, long first, long last) {
+    ///
+    /// @param withUncommitted whether to include the records of open and aborted transactions
+    public static String save(
+            TopicPartition partition, long first, long last, boolean withUncommitted) {
+        var isolation = withUncommitted ? " -X isolation.level=read_uncommitted" : "";
         return line(
                         "consume",
                         partition.topic(),
-                        "-p %s -o %s --until %s --format json"
-                                .formatted(partition.partition(), first, last + 1))
+                        "-p %s%s -o %s --until %s --format json"
+                                .formatted(partition.partition(), isolation, first, last + 1))
                 + " > ./%s-%s.jsonl".formatted(partition, first);
     }
 

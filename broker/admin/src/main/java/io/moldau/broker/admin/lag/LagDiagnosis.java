@@ -55,7 +55,8 @@ public final class LagDiagnosis {
 
     /// A partition with unread records on which the group does not advance.
     ///
-    /// @param isStuck false if the group may merely be stopped, or there is no verdict yet
+    /// @param isStuck false if the group may merely be stopped or not be meant to commit, or there
+    ///   is no verdict yet
     public record Standing(PartitionFacts facts, boolean isStuck) {}
 
     /// @param state the group's, as in Kafka
@@ -238,13 +239,15 @@ public final class LagDiagnosis {
     /// and then by the age of the first unread record, since one record blocks all of a member's.
     /// An application that fails at a record often stops or keeps restarting.
     public List<Standing> standing() {
+        boolean hasCommitted = byLag.stream().anyMatch(each -> each.offset() != null);
         return byLag.stream()
                 .filter(each -> STANDING.contains(causes.get(each)) && !isAdvancing(each))
                 .map(each ->
                         new Standing(
                                 each,
-                                causes.get(each) == LagCause.STUCK_MEMBER
-                                        || causes.get(each) == LagCause.REBALANCES))
+                                hasCommitted
+                                        && (causes.get(each) == LagCause.STUCK_MEMBER
+                                                || causes.get(each) == LagCause.REBALANCES)))
                 .sorted(
                         Comparator.comparing((Standing each) -> !each.isStuck())
                                 .thenComparingDouble(each ->

@@ -37,10 +37,11 @@ record PositionMessages(String group, String topicId, PositionFinder.Start start
         var target = Objects.requireNonNullElse(scan.undecodable, next);
         long first = next.record().offset();
         long last = target.record().offset();
-        var save = SkipCommands.save(start.partition(), first, last);
-        boolean isCommitted =
-                target.record().transaction() == null
-                        || target.record().transaction() == TransactionOutcome.COMMITTED;
+        long from = hasStartedLater() ? start.logStart() : first;
+        var transaction = target.record().transaction();
+        boolean withUncommitted =
+                (transaction != null && transaction != TransactionOutcome.COMMITTED)
+                        || (first != last && scan.hasAborted);
         return new GroupPosition(
                 start.partition().topic(),
                 topicId,
@@ -49,15 +50,9 @@ record PositionMessages(String group, String topicId, PositionFinder.Start start
                 next,
                 first == last ? null : target,
                 message(scan, first, last),
-                advice(scan, target.decoding(), target.record().transaction(), first == last),
-                isCommitted
-                        ? save
-                        : save.replace(" -o ", " -X isolation.level=read_uncommitted -o "),
-                SkipCommands.skip(
-                        group,
-                        start.partition(),
-                        hasStartedLater() ? start.logStart() : first,
-                        last));
+                advice(scan, target.decoding(), transaction, first == last),
+                SkipCommands.save(start.partition(), from, last, withUncommitted),
+                SkipCommands.skip(group, start.partition(), from, last));
     }
 
     /// Without an offset, `groups skip` cannot know that the earlier records are not wanted.
@@ -87,6 +82,11 @@ record PositionMessages(String group, String topicId, PositionFinder.Start start
                     "None of %s %s fails to decode."
                             .formatted(scan.isComplete ? "its" : "the next", records(scan.passed)));
         }
+        if (scan.aborted != null) {
+            text.add(
+                    "Offset %s does not decode either, but is aborted, so it only blocks a consumer with isolation.level=read_uncommitted."
+                            .formatted(scan.aborted.record().offset()));
+        }
         if (scan.failsRepeatedly) {
             text.add("The record after it does not decode either: the format may have changed.");
         }
@@ -102,7 +102,7 @@ record PositionMessages(String group, String topicId, PositionFinder.Start start
             @Nullable TransactionOutcome transaction,
             boolean isNext) {
         var text = new StringJoiner(" ");
-        if (decoding != Decoding.FAILS) {
+        if (decoding != Decoding.FAILS || start.committed() == null) {
             text.add(
                     "The member may be at a later record, or be blocked for another reason; see its log.");
         }
@@ -112,8 +112,8 @@ record PositionMessages(String group, String topicId, PositionFinder.Start start
         }
         if (hasStartedLater()) {
             text.add(
-                    "The member seems to have started at offset %s, so the command also names the offsets before that."
-                            .formatted(start.offset()));
+                    "The member seems to have started at offset %s, so the commands also save and skip the offsets %s to %s. Check that the application does not need those."
+                            .formatted(start.offset(), start.logStart(), start.offset() - 1));
         }
         return text.add(
                         isNext

@@ -36,6 +36,15 @@ final class PositionScan {
 
     @Nullable String uncheckedReason;
 
+    /// Whether one of them, or [#undecodable], is aborted.
+    boolean hasAborted;
+
+    /// With an unknown isolation level, the first aborted record that does not decode. It is the
+    /// result only if no other record fails, because the consumer may not receive it.
+    @Nullable CheckedRecord aborted;
+
+    private int passedBeforeAborted;
+
     /// Whether the record after [#undecodable] does not decode either.
     boolean failsRepeatedly;
 
@@ -57,6 +66,16 @@ final class PositionScan {
 
     /// Examines at least one record, whatever the deadline.
     void run(long deadlineNanos) {
+        scan(deadlineNanos);
+        if (undecodable == null && aborted != null) {
+            undecodable = aborted;
+            passed = passedBeforeAborted;
+            next = passed == 0 ? aborted : next;
+            aborted = null;
+        }
+    }
+
+    private void scan(long deadlineNanos) {
         if (start.logStart() < start.offset() && decoders.needsSample()) {
             long from = Math.max(start.logStart(), start.offset() - SAMPLED_OFFSETS);
             sample(fetcher.fetch(from, start.offset(), FETCH_BYTES).records());
@@ -91,7 +110,8 @@ final class PositionScan {
     }
 
     private boolean isSpent(long deadlineNanos) {
-        return passed >= RECORDS_MAX || (next != null && System.nanoTime() - deadlineNanos >= 0);
+        return passed >= RECORDS_MAX
+                || ((next != null || aborted != null) && System.nanoTime() - deadlineNanos >= 0);
     }
 
     private void sample(List<StoredRecord> records) {
@@ -107,13 +127,18 @@ final class PositionScan {
         var view = record.view(start.partition().topic(), decoders);
         var result = view.check();
         boolean fails = result instanceof Decodability.Fails;
-        if (isAborted && start.readCommitted() == null && !fails) {
-            return true; // The consumer may not receive it.
+        if (isAborted && start.readCommitted() == null) {
+            if (fails && aborted == null && undecodable == null) {
+                aborted = checked(record, view);
+                passedBeforeAborted = passed;
+            }
+            return true;
         }
         if (undecodable != null) {
             failsRepeatedly = fails;
             return false;
         }
+        hasAborted |= isAborted;
         var checked = next == null || fails ? checked(record, view) : null;
         next = next == null ? checked : next;
         if (fails) {

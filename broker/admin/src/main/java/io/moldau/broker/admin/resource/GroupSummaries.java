@@ -70,7 +70,8 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
             List<LagSum> lags) {
         LagSum lag = null;
         for (var part : lags) {
-            if (partitions.containsKey(part.topic()) || part.partitions() == 0) {
+            if (partitions.containsKey(part.topic())
+                    || (part.partitions() == 0 && !partitions.isEmpty())) {
                 lag = lag == null ? part : lag.plus(part);
             }
         }
@@ -88,12 +89,11 @@ record GroupSummaries(ReportCache<GroupsReport> reports) {
                 partitions.size(),
                 complete == null ? null : complete.records(),
                 complete == null ? null : complete.seconds(),
-                lag == null || partitions.isEmpty()
-                        ? progressWithoutLag(call, id, state)
-                        : progressOf(lag, state));
+                lag == null ? progressWithoutLag(call, id, state) : progressOf(lag, state));
     }
 
-    /// Without any offset, the members may be stuck, idle or not meant to commit.
+    /// Without any offset, the lag is unknown: the members may be stuck, idle or not meant to
+    /// commit.
     private static @Nullable String progressWithoutLag(
             ApiCall call, String id, @Nullable ActiveGroup state) {
         return state != null
