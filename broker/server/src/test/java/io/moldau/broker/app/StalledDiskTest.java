@@ -9,6 +9,8 @@ import static io.moldau.broker.app.TestNodes.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.admin.model.SettingsModel.TopicSettingsPreviewRequest;
+import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.disk.DataDir;
 import io.moldau.broker.disk.DiskSpaceThresholds;
 import io.moldau.broker.partition.PartitionStats;
@@ -85,6 +87,29 @@ class StalledDiskTest {
                 assertThat(consume(node, TOPIC, 1))
                         .containsExactly(value("before", TOPIC, 1), "during");
             }
+        }
+    }
+
+    @Test
+    void previewOfALowerRetentionCountsAPartitionOfABlockedShardAsAffected() throws Exception {
+        try (var nodes = TestNodes.withApi(root, 1, Map.of())) {
+            var api = nodes.api(1).withToken();
+            api.createTopic(TOPIC, 1, 1, Map.of());
+            var request = new TopicSettingsPreviewRequest(TOPIC, null, "retention.ms=7");
+            assertThat(api.call(ApiRoutes.PREVIEW_TOPIC_CONFIGS, request).deletions()).isEmpty();
+            produce(nodes.node(1), TOPIC, 0, "kept");
+            var shard =
+                    nodes.node(1)
+                            .storage()
+                            .replicaManager()
+                            .leaderPartitionOrNull(new TopicPartition(TOPIC, 0))
+                            .shard();
+
+            shard.setBlocked(true);
+            var deletions = api.call(ApiRoutes.PREVIEW_TOPIC_CONFIGS, request).deletions();
+            shard.setBlocked(false);
+
+            assertThat(deletions).singleElement().asString().contains("the amount is unknown");
         }
     }
 

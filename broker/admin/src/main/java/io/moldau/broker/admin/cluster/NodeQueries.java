@@ -187,7 +187,8 @@ public final class NodeQueries {
     /// @param page null if the node has no such stray
     public record StrayRecordsReport(@Nullable StrayRecordPage page) {}
 
-    public record SegmentsReport(List<TopicSegment> segments) {}
+    /// @param isPartial whether it omits the partitions of a blocked shard
+    public record SegmentsReport(List<TopicSegment> segments, boolean isPartial) {}
 
     /// @param active the groups that the node coordinates and that are not empty
     /// @param lags the lag on the partitions that the node leads

@@ -161,9 +161,14 @@ public final class TopicReporter {
 
     /// @param checkIntervalMs `log.retention.check.interval.ms`
     public SegmentsReport segments(String topic, long checkIntervalMs) {
+        long replicas =
+                replicaManager.all().stream()
+                        .filter(each -> each.name().topic().equals(topic))
+                        .count();
         var partitions =
                 NodeResults.await(PartitionReport.of(replicaManager, topic, checkIntervalMs));
-        return new SegmentsReport(segments(replicaManager.nodeId(), partitions));
+        return new SegmentsReport(
+                segments(replicaManager.nodeId(), partitions), partitions.size() < replicas);
     }
 
     public static List<TopicSegment> segments(int nodeId, List<PartitionReport> partitions) {

@@ -17,7 +17,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.NullMarked;
 
 /// Finds the stored records that a lower retention no longer keeps, from the leaders' segments. A
-/// topic with an unavailable leader counts as affected.
+/// topic with an unavailable leader or a hung disk counts as affected.
 @NullMarked
 record EndangeredRecords(ApiCall call, long nowMs) {
     /// Each topic takes one request to each of its leaders.
@@ -70,6 +70,7 @@ record EndangeredRecords(ApiCall call, long nowMs) {
                                 new TopicRequest(image.name()));
         boolean isComplete =
                 reports.unavailable().isEmpty()
+                        && reports.byNode().values().stream().noneMatch(SegmentsReport::isPartial)
                         && image.partitions().stream()
                                 .noneMatch(each -> each.leader() == PartitionImage.NO_LEADER);
         // The item of the object store includes the segments that are in both tiers.
