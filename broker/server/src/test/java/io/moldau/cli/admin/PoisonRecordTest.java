@@ -319,7 +319,8 @@ class PoisonRecordTest {
         clients.commit("aborted", new TopicPartition("aborted", 0), 0);
 
         assertThat(moldau("groups explain aborted -t aborted:0").assertSuccess())
-                .contains("The record is aborted", "read_uncommitted -o 0 --until 1 ", "--offset 0 ");
+                .contains(
+                        "The record is aborted", "read_uncommitted -o 0 --until 1 ", "--offset 0 ");
     }
 
     @Test

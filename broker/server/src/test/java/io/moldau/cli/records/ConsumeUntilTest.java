@@ -99,11 +99,10 @@ class ConsumeUntilTest {
                 plain.send(new ProducerRecord<>("held", 0, START_MS + 60_000L * i, null, "" + i))
                         .get();
             }
-            var line = "consume held -X client.id=period -X fetch.max.wait.ms=10 -o %s --until %s -b %s".formatted(minute(2), minute(3), nodes.bootstrap());
-            var period =
-                    CompletableFuture.supplyAsync(() ->
-                            CommandResult.of(
-                                    line));
+            var line =
+                    "consume held -X client.id=period -X fetch.max.wait.ms=10 -o %s --until %s -b %s"
+                            .formatted(minute(2), minute(3), nodes.bootstrap());
+            var period = CompletableFuture.supplyAsync(() -> CommandResult.of(line));
             await().atMost(Duration.ofMinutes(1)).until(() -> period.isDone() || isFetching());
 
             open.commitTransaction();

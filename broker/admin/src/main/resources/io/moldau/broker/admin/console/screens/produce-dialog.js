@@ -12,7 +12,7 @@ import { ActionDialog, toast } from "../ui/overlays.js";
 import { useHeaderFields } from "./header-fields.js";
 
 /** @type {import("../ui/fields.js").Choices} */
-const ENCODINGS = Object.entries({ ...FORMATS, auto: "Topic's schema, or text" });
+const ENCODINGS = Object.entries({ ...FORMATS, auto: "Automatic" });
 
 /** @param {Api.Produced} produced */
 function confirmProduced({ topic, partition, offset }) {
@@ -151,7 +151,12 @@ export function ProduceDialog({ topic, topicId, record, onProduced }) {
     schemaFields("key", "Key"),
     div(
       "field-row uneven",
-      textField("Value", bind("value"), { type: "lines", disabled: fields.valueEncoding === "null" }),
+      textField("Value", bind("value"), {
+        type: "lines",
+        disabled: fields.valueEncoding === "null",
+        hint:
+          fields.valueEncoding === "auto" && "Encoded with the topic's schema if it has one, and otherwise as text.",
+      }),
       selectField("Value encoding", bind("valueEncoding"), [...ENCODINGS, ["null", "Null"]]),
     ),
     schemaFields("value", "Value"),
