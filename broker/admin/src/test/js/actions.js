@@ -188,6 +188,18 @@ for (const [tab, button, fields, label] of TOPIC_DIALOGS) {
   });
 }
 
+step("a change of a password does not add a deleted user again", async () => {
+  await api("PUT /users/leaver", { password: "first" });
+  await open("access/users");
+  await press("Change the password of leaver");
+  await fill({ Password: "second" });
+  await api("DELETE /users/leaver");
+  await press("Change", dialog);
+  await shows("has been deleted, so nothing was changed");
+  await press("Cancel", dialog);
+  assert.equal((await api("GET /users?search=leaver")).total, 0);
+});
+
 step("deleting all records keeps those that arrive after the preview", async () => {
   await create("growing", "shown");
   await open("topics/growing");

@@ -230,7 +230,7 @@ declare namespace Api {
       response: DeadLetterList;
     };
     "POST /groups/{group}/redrive": {
-      request: { group: string; cursor?: string | null; topicId?: string | null; };
+      request: { group: string; cursor?: string | null; topicId?: string | null; endOffsets?: string | null; };
       response: RedriveStep;
     };
     "GET /transactions": {
@@ -452,6 +452,7 @@ declare namespace Api {
     letters: Array<DeadLetterEntry>;
     cursor: string | null;
     topicId: string | null;
+    endOffsets: string | null;
   }
   interface DecodedData {
     format: "auto" | "text" | "json" | "int16" | "int32" | "int64" | "float32" | "float64" | "uuid" | "hex" | "base64" | "avro" | "protobuf" | "json_schema";

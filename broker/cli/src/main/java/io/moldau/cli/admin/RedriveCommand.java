@@ -89,7 +89,8 @@ final class RedriveCommand extends AdminCommand {
                                     all,
                                     execute,
                                     unconfirmed,
-                                    onUnverified));
+                                    onUnverified,
+                                    null));
             printOmission(
                     OfflinePartitions.ofKnown(admin, run.offline()),
                     "Dead letters there are left for a later run.");

@@ -51,19 +51,27 @@ public final class DeadLetterModel {
     ///   the dead letters of other groups
     /// @param letters at most 50, by partition and offset
     /// @param cursor null on the last page; a page before it can be empty
+    /// @param endOffsets those of the topic's partitions, separated by commas
     public record DeadLetterList(
             @Nullable String topic,
             boolean exists,
             @Exact long pendingOffsets,
             List<DeadLetterEntry> letters,
             @Nullable String cursor,
-            @Nullable String topicId) {}
+            @Nullable String topicId,
+            @Nullable String endOffsets) {}
 
     /// @param cursor that of the previous step, from the same node; null to start a redrive
     /// @param topicId that of the dead-letter topic that the user has seen
-    public record RedriveRequest(String group, @Nullable String cursor, @Nullable String topicId) {
+    /// @param endOffsets those of the [DeadLetterList] that the user has seen; null for the current
+    ///   ones
+    public record RedriveRequest(
+            String group,
+            @Nullable String cursor,
+            @Nullable String topicId,
+            @Nullable String endOffsets) {
         public RedriveRequest(String group, @Nullable String cursor) {
-            this(group, cursor, null);
+            this(group, cursor, null, null);
         }
     }
 

@@ -46,13 +46,15 @@ public final class RedriveRun {
     ///   they have arrived; null to fail at them
     /// @param unverified for the dead letters that do not [identify][DeadLetter#identifiesRecord()]
     ///   their record; null to fail at them, or to count them without `execute`
+    /// @param endOffsets by partition of the topic; null for those at the start of the run
     public record Options(
             String group,
             String topic,
             boolean includesHandled,
             boolean execute,
             @Nullable Choice unconfirmed,
-            @Nullable Choice unverified) {}
+            @Nullable Choice unverified,
+            @Nullable List<Long> endOffsets) {}
 
     /// The counts are by the partition of the record.
     ///
@@ -126,7 +128,9 @@ public final class RedriveRun {
             if (offline.contains(partition)) {
                 continue;
             }
-            var all = new OffsetSpan(partition, starts.get(partition), ends.get(partition));
+            long start = starts.get(partition);
+            long end = Math.min(ends.get(partition), Math.max(start, selectedEnd(partition)));
+            var all = new OffsetSpan(partition, start, end);
             var span =
                     options.includesHandled()
                             ? all
@@ -136,6 +140,18 @@ public final class RedriveRun {
                 handled.put(partition, new OffsetSpan(partition, all.from(), span.from()));
             }
         }
+    }
+
+    /// The batch of an interrupted run can only be finished as a whole.
+    private long selectedEnd(TopicPartition partition) {
+        var selected = options.endOffsets();
+        if (selected == null) {
+            return Long.MAX_VALUE;
+        }
+        var interrupted = RedriveAttempt.parse(progress.get(partition));
+        return Math.max(
+                partition.partition() < selected.size() ? selected.get(partition.partition()) : 0,
+                interrupted == null ? 0 : interrupted.nextOffset());
     }
 
     public Options options() {

@@ -13,6 +13,7 @@ import io.moldau.env.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -32,12 +33,12 @@ public record DeadLetterLister(Clock clock, ReadLimiter limiter) {
     public DeadLetterList list(ApiCall call, DeadLettersRequest request) {
         var topic = StoredProgress.deadLetterTopic(call, request.group());
         if (topic == null) {
-            return new DeadLetterList(null, false, 0, List.of(), null, null);
+            return new DeadLetterList(null, false, 0, List.of(), null, null, null);
         }
         var progress = new StoredProgress(call, request.group());
         progress.authorize(AclOperation.DESCRIBE, ApiKeys.OFFSET_FETCH, topic);
         if (call.image().topic(topic) == null) {
-            return new DeadLetterList(topic, false, 0, List.of(), null, null);
+            return new DeadLetterList(topic, false, 0, List.of(), null, null, null);
         }
         var cursor = CURSOR.matcher(Objects.requireNonNullElse(request.cursor(), "0:0"));
         if (!cursor.matches()) {
@@ -48,11 +49,13 @@ public record DeadLetterLister(Clock clock, ReadLimiter limiter) {
         var starts = LogOffsets.starts(call, partitions);
         var ends = LogOffsets.ends(call, partitions);
         long pending = 0;
+        var endOffsets = new StringJoiner(",");
         var spans = new ArrayList<OffsetSpan>();
         for (var partition : partitions) {
             var all = new OffsetSpan(partition, starts.get(partition), ends.get(partition));
             var fresh = all.startingAt(progress.next(partition));
             pending += fresh.size();
+            endOffsets.add(Long.toString(ends.get(partition)));
             if (partition.partition() >= firstPartition) {
                 long from =
                         partition.partition() == firstPartition
@@ -72,7 +75,13 @@ public record DeadLetterLister(Clock clock, ReadLimiter limiter) {
                                         spans,
                                         letter -> letters.add(progress.describe(letter))));
         return new DeadLetterList(
-                topic, true, pending, letters, next, call.topic(topic).id().toString());
+                topic,
+                true,
+                pending,
+                letters,
+                next,
+                call.topic(topic).id().toString(),
+                endOffsets.toString());
     }
 
     /// Passes on one page of dead letters, and returns the cursor of the next.

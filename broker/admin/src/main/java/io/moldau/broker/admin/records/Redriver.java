@@ -10,12 +10,14 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.deadletter.DeadLetter;
 import io.moldau.env.Clock;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -64,16 +66,25 @@ public final class Redriver {
                     "This node is busy with another redrive of this group. Try again.", 1);
         }
         try {
-            return limiter.run(call, () -> step(call, group, topic, request.cursor()));
+            return limiter.run(call, () -> step(call, request, topic));
         } finally {
             busyGroups.remove(group);
         }
     }
 
-    private RedriveStep step(ApiCall call, String group, String topic, @Nullable String cursor) {
+    private RedriveStep step(ApiCall call, RedriveRequest request, String topic) {
+        var cursor = request.cursor();
         call.cluster().catchUp();
         var cluster = new CallerCluster(call, clock);
-        var options = new RedriveRun.Options(group, topic, false, true, null, null);
+        var options =
+                new RedriveRun.Options(
+                        request.group(),
+                        topic,
+                        false,
+                        true,
+                        null,
+                        null,
+                        offsetsOf(request.endOffsets()));
         var run = cursor == null ? RedriveRun.start(cluster, options) : take(cursor);
         if (run == null || !run.options().equals(options)) {
             throw ApiException.of(
@@ -103,6 +114,14 @@ public final class Redriver {
         }
         call.cluster().catchUp();
         return step;
+    }
+
+    private static @Nullable List<Long> offsetsOf(@Nullable String text) {
+        try {
+            return text == null ? null : Stream.of(text.split(",", -1)).map(Long::valueOf).toList();
+        } catch (NumberFormatException _) {
+            throw ApiException.invalid("'endOffsets' must be those of a list of dead letters.");
+        }
     }
 
     private @Nullable RedriveRun take(String cursor) {

@@ -240,7 +240,7 @@ class PreviewedActionsTest {
         assertThat(
                         api.send(
                                         ApiRoutes.REDRIVE,
-                                        new RedriveRequest("jobs", null, shown.topicId()))
+                                        new RedriveRequest("jobs", null, shown.topicId(), null))
                                 .code())
                 .isEqualTo(CHANGED_SINCE_SHOWN);
     }

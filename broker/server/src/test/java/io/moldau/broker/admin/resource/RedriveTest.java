@@ -184,6 +184,22 @@ class RedriveTest {
         } while (cursor != null);
     }
 
+    @Test
+    void aRepeatedRedriveDoesNotSendARecordThatHasFailedAgain() throws Exception {
+        create("repeated", true, Map.of());
+        produce("repeated", 0, List.of("poison"));
+        rejectAll("repeated", 1);
+        var api = nodes.api(1).withToken();
+        var shown =
+                api.call(ApiRoutes.DEAD_LETTERS, new DeadLettersRequest("repeated", false, null));
+        var request = new RedriveRequest("repeated", null, shown.topicId(), shown.endOffsets());
+        assertThat(api.call(ApiRoutes.REDRIVE, request).sent()).isOne();
+        rejectAll("repeated", 2);
+
+        assertThat(api.call(ApiRoutes.REDRIVE, request).sent()).isZero();
+        assertThat(values("repeated", 0, 0)).containsExactly("poison", "poison");
+    }
+
     private static Map<TopicPartition, OffsetAndMetadata> progress(String group) throws Exception {
         return OffsetLookups.committed(admin, DeadLetter.progressGroup(group));
     }

@@ -36,11 +36,13 @@ const COMPONENTS = /** @type {const} */ ([
 export function PasswordDialog({ user: existing }) {
   const [{ user, password }, bind] = useFields({ user: existing ?? "", password: "" });
   const run = async () => {
-    if (
-      existing === undefined &&
-      (await call("GET /users", { search: user, limit: 10_000 })).items.some(({ name }) => name === user)
-    ) {
+    // The route both adds a user and changes a password.
+    const exists = (await call("GET /users", { search: user, limit: 10_000 })).items.some(({ name }) => name === user);
+    if (exists && existing === undefined) {
       throw new Error(`The user ${user} exists. Change the password from the list instead.`);
+    }
+    if (!exists && existing !== undefined) {
+      throw new Error(`The user ${user} has been deleted, so nothing was changed.`);
     }
     await call("PUT /users/{user}", { user, password, keepMechanisms: true });
     toast(existing === undefined ? `Added ${user}.` : `Changed the password of ${user}.`);

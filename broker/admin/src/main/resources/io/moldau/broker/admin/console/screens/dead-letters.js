@@ -1,7 +1,7 @@
 // The dead letters of a share group, and their redrive.
 import { h } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { call, refreshAll } from "../lib/api.js";
+import { call } from "../lib/api.js";
 import { div, p, span, strong } from "../lib/dom.js";
 import { count, plural } from "../lib/format.js";
 import { useApi } from "../lib/hooks.js";
@@ -31,8 +31,8 @@ function outcome({ sent, unavailable, unverified }) {
   return `Sent ${plural(sent, "record")}${skipped}.${unverified > 0 ? warning : ""}`;
 }
 
-/** @param {{group: string, topic: string, topicId: string | null, pendingOffsets: string}} props */
-function RedriveDialog({ group, topic, topicId, pendingOffsets }) {
+/** @param {{group: string, topic: string, list: Api.DeadLetterList}} props */
+function RedriveDialog({ group, topic, list: { topicId, pendingOffsets, endOffsets } }) {
   const [progress, setProgress] = useState(/** @type {Api.RedriveStep | null} */ (null));
   const isOpen = useRef(true);
   useEffect(
@@ -51,12 +51,7 @@ function RedriveDialog({ group, topic, topicId, pendingOffsets }) {
     };
     setProgress(totals);
     do {
-      const step = await call("POST /groups/{group}/redrive", { group, topicId, cursor: totals.cursor }).catch(
-        (error) => {
-          refreshAll();
-          throw error;
-        },
-      );
+      const step = await call("POST /groups/{group}/redrive", { group, topicId, endOffsets, cursor: totals.cursor });
       totals = {
         ...step,
         sent: totals.sent + step.sent,
@@ -86,7 +81,7 @@ function RedriveDialog({ group, topic, topicId, pendingOffsets }) {
       null,
       "This sends the records of the new dead letters in ",
       strong(null, text(topic)),
-      ` back to their partitions, at most ${count(pendingOffsets)} at present. `,
+      ` back to their partitions, at most ${count(pendingOffsets)}. Dead letters that arrive from now on are left. `,
       "A record that its partition no longer has is sent from the dead letter's copy, or else skipped.",
     ),
     notice("warning", "Every group that reads those partitions receives the records again."),
@@ -168,15 +163,10 @@ export function DeadLetters({ group: { summary } }) {
         permitted(
           "POST /groups/{group}/redrive",
           { group, topic },
-          action(
-            "Redrive",
-            () =>
-              openDialog(RedriveDialog, { group, topic, topicId: data.topicId, pendingOffsets: data.pendingOffsets }),
-            {
-              icon: "send",
-              disabled: data.pendingOffsets === "0",
-            },
-          ),
+          action("Redrive", () => openDialog(RedriveDialog, { group, topic, list: data }), {
+            icon: "send",
+            disabled: data.pendingOffsets === "0",
+          }),
         ),
         span(null, `Up to ${count(data.pendingOffsets)} new in `, topicLink(topic)),
         checkbox("Also those that a redrive has handled", all, (checked) => {
