@@ -6,8 +6,8 @@ export const NOT_RESPONDING = "This node is not responding. If it has stopped, o
 
 const OUTCOME_UNKNOWN = "The change may or may not have been made. Check that before you repeat it.";
 
-/** Longer than the time within which a node responds to a change. */
-const CHANGE_TIMEOUT_MS = 40_000;
+/** Longer than the time within which a node responds. */
+const RESPONSE_TIMEOUT_MS = 40_000;
 const SESSION_TIMEOUT_MS = 10_000;
 
 /** The status of a change that was not sent, because the request before it has failed. */
@@ -97,7 +97,7 @@ export function loadSession() {
 
 /** @param {Api.Routes["POST /session"]["request"]} credentials */
 export async function logIn(credentials) {
-  setSession((await read("POST /session", credentials, AbortSignal.timeout(CHANGE_TIMEOUT_MS))).data);
+  setSession((await read("POST /session", credentials, withTimeout(null))).data);
 }
 
 /**
@@ -142,16 +142,23 @@ export function encode(route, request) {
  */
 export async function call(route, request, signal = null) {
   if (route.startsWith("GET ")) {
-    return (await read(route, request, signal)).data;
+    return (await read(route, request, withTimeout(signal))).data;
   }
   await requireSession();
   const id = crypto.getRandomValues(new Uint32Array(4)).join("-");
-  const signals = [AbortSignal.timeout(CHANGE_TIMEOUT_MS), ...(signal ? [signal] : [])];
   try {
-    return await jsonOf(await sendOnce(route, request, AbortSignal.any(signals), id));
+    return await jsonOf(await sendOnce(route, request, withTimeout(signal), id));
   } catch (thrown) {
     throw withOutcome(toApiError(thrown));
   }
+}
+
+/**
+ * Without a limit, a request on a dead connection would wait forever.
+ * @param {AbortSignal | null} signal
+ */
+function withTimeout(signal) {
+  return AbortSignal.any([AbortSignal.timeout(RESPONSE_TIMEOUT_MS), ...(signal ? [signal] : [])]);
 }
 
 /** Precedes each change, so that it has the token of a node that has restarted, and never needs to be sent again. */
