@@ -65,6 +65,10 @@ class ReleasedInterfaceIT {
                     "topics describe orders: []/durable",
                     "topics explain orders: []/why");
 
+    /// The changelog lists this field as nullable, so its schema is now a part of an `anyOf`.
+    private static final String LAG_SCHEMA =
+            "/api/v1/openapi.json: /components/schemas/LinkSummary/properties/lagRecords";
+
     private static final List<String> QUERIES =
             List.of(
                     "topics list",
@@ -186,6 +190,9 @@ class ReleasedInterfaceIT {
                 var missing = new TreeSet<>(released.of(kind));
                 missing.removeAll(current.of(kind));
                 missing.removeAll(REMOVED_FIELDS);
+                missing.removeIf(name ->
+                        current.of(kind)
+                                .contains(name.replace(LAG_SCHEMA, LAG_SCHEMA + "/anyOf[]")));
                 softly.assertThat(released.of(kind)).as("released: %s", kind).isNotEmpty();
                 softly.assertThat(missing).as("missing: %s", kind).isEmpty();
             }
