@@ -81,6 +81,7 @@ async function submitTwice(label, path) {
   });
   await press(label, dialog);
   await shows("sends the same request again");
+  assert.equal(await dialog.locator("fieldset :is(input, select, textarea):enabled").count(), 0);
   await inspect(`unconfirmed-${label.toLowerCase()}`);
   await press(label, dialog);
   await dialog.waitFor({ state: "detached" });

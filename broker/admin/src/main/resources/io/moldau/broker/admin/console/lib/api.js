@@ -4,7 +4,7 @@
 
 export const NOT_RESPONDING = "This node is not responding. If it has stopped, open the console of another node.";
 
-const OUTCOME_UNKNOWN = "The change may or may not have been made. Check that before you repeat it.";
+const OUTCOME_UNKNOWN = "The change may or may not have been made.";
 
 /** Longer than the time within which a node responds. */
 const RESPONSE_TIMEOUT_MS = 40_000;
@@ -178,7 +178,7 @@ async function requireSession() {
 function withOutcome(error) {
   const { status, message, code } = error;
   if (code === "REPEATED_REQUEST") {
-    return new ApiError(0, message, code);
+    return new ApiError(0, "The response was lost. The change may have been made.", code);
   }
   // The session was valid a moment ago. This may be the response to a copy that the browser has sent by itself.
   if (code === "TOKEN_REQUIRED" || code === "AUTHENTICATION_REQUIRED") {

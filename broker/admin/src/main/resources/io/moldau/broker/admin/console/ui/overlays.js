@@ -178,7 +178,7 @@ export function ActionDialog(props) {
       header(null, h2(null, title), iconAction("close", "Close", closeDialog)),
       div(
         "dialog-body",
-        fieldset({ class: "dialog-fields", disabled: shown !== props }, children),
+        fieldset({ class: "dialog-fields", disabled: Boolean(unconfirmed ?? running) }, children),
         expected !== undefined &&
           textField(
             "Name",
