@@ -125,6 +125,9 @@ step("a node that hangs is not called healthy", async () => {
   await isStale("This node is not responding");
   await shows("The cluster's health is unknown.");
   await inspect("stale");
+  await setHidden(false); // Like a change, this replaces the requests that wait.
+  await page.evaluate(() => new Promise(requestAnimationFrame));
+  assert.equal(await page.getByText("the tab was hidden").count(), 0);
   console.log("resume 1");
   await isHealthy();
 });

@@ -79,7 +79,10 @@ export function poll(route, request, everyMs, onResult, onStale) {
   let problem = null;
   /** @type {string | null} */
   let reported = null;
-  /** @type {{controller: AbortController, startedAt: number} | null} */
+  /**
+   * `waitingSince` is the start of the first of the requests that this one has replaced.
+   * @type {{controller: AbortController, startedAt: number, waitingSince: number} | null}
+   */
   let running = null;
   let dueAt = now();
   let delayMs = FIRST_REFRESH_MS;
@@ -88,7 +91,7 @@ export function poll(route, request, everyMs, onResult, onStale) {
     if (problem !== null || now() - dueAt <= OVERDUE_MS) {
       return problem;
     }
-    return running && now() - running.startedAt > OVERDUE_MS - 1000 ? NOT_RESPONDING : WAS_PAUSED;
+    return running && now() - running.waitingSince > OVERDUE_MS - 1000 ? NOT_RESPONDING : WAS_PAUSED;
   };
 
   const report = () => {
@@ -101,13 +104,14 @@ export function poll(route, request, everyMs, onResult, onStale) {
   };
 
   const load = async () => {
+    const waitingSince = running?.waitingSince ?? now();
     running?.controller.abort();
     running = null;
     dueAt = Math.min(dueAt, now());
     if (document.hidden) {
       return;
     }
-    const own = { controller: new AbortController(), startedAt: now() };
+    const own = { controller: new AbortController(), startedAt: now(), waitingSince };
     running = own;
     const result = await read(route, request, own.controller.signal).catch(toApiError);
     if (running !== own) {
