@@ -61,7 +61,7 @@ step("login", async () => {
 
 step("schemas", async () => {
   await follow("Schemas");
-  await shows("No schemas yet");
+  await shows("No schemas to show");
   const fields = [{ name: "id", type: "int", doc: MARKUP }];
   const schemas = [fields, [...fields, { name: "note", type: "string", default: "" }], [{ name: "id", type: "long" }]];
   await page.evaluate(async (all) => {

@@ -3,6 +3,7 @@ package io.moldau.cli.admin;
 import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.broker.admin.operation.ResetPlan;
 import io.moldau.broker.admin.operation.SkipCommands;
+import io.moldau.broker.admin.route.ApiException;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.ByteClients;
 import io.moldau.cli.common.CliException;
@@ -10,6 +11,7 @@ import io.moldau.cli.common.ConnectedCluster;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.text.Table;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +96,13 @@ final class SkipRecordsCommand extends AdminCommand {
             if (execute) {
                 plan.execute(cluster);
             }
+        } catch (ApiException failure) {
+            if (failure.status() != HttpURLConnection.HTTP_FORBIDDEN) {
+                throw failure;
+            }
+            throw CliException.failure(
+                    "Nothing was skipped: you need READ on group %s and on topic %s."
+                            .formatted(group, partition.topic()));
         }
         report(partition, committed, last + 1);
         printNotice(

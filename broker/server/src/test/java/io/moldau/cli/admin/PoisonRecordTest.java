@@ -359,18 +359,22 @@ class PoisonRecordTest {
         assertThat(result.status()).as(result.text()).isNotZero();
     }
 
-    @Test
-    void aUserWhoMayNotReadTheTopicDoesNotSeeTheRecord() {
+    private void allowGuestToDescribe(String name) {
         try (var admin = clients.admin()) {
             var entry =
                     new AccessControlEntry(
                             "User:guest", "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW);
             var acls =
                     Stream.of(ResourceType.GROUP, ResourceType.TOPIC)
-                            .map(type -> new ResourcePattern(type, "batch", PatternType.LITERAL))
+                            .map(type -> new ResourcePattern(type, name, PatternType.LITERAL))
                             .map(pattern -> new AclBinding(pattern, entry));
             TestClients.get(admin.createAcls(acls.toList()).all());
         }
+    }
+
+    @Test
+    void aUserWhoMayNotReadTheTopicDoesNotSeeTheRecord() {
+        allowGuestToDescribe("batch");
         var guest = nodes.api(1).login("guest", TestNodes.PASSWORD);
 
         var found =
@@ -382,6 +386,31 @@ class PoisonRecordTest {
 
         assertThat(found.body()).contains("You need READ").doesNotContain("oops", "decode", "id\\");
         assertThat(selected.status()).isEqualTo(403);
+    }
+
+    @Test
+    void aUserWhoMayNotReadIsToldThatAStoppedGroupWasNeitherCheckedNorMoved(@TempDir Path directory)
+            throws Exception {
+        clients.createTopic("denied", 1);
+        try (var producer = clients.producer()) {
+            send(producer, "denied", 0, order(0), POISON);
+        }
+        clients.commit("denied", new TopicPartition("denied", 0), 1);
+        allowGuestToDescribe("denied");
+        var file =
+                Files.write(
+                        directory.resolve("guest.properties"),
+                        clients.settings().entrySet().stream()
+                                .map(each -> each.toString().replace("root", "guest"))
+                                .toList());
+        var asGuest = " -b %s --command-config %s".formatted(nodes.bootstrap(), file);
+
+        assertThat(CommandResult.of("groups explain denied --records" + asGuest).text())
+                .contains("You need READ on the topic");
+        assertThat(
+                        CommandResult.of("groups skip denied -t denied:0 -o 1 --execute" + asGuest)
+                                .text())
+                .contains("you need READ on group denied and on topic denied");
     }
 
     @ParameterizedTest

@@ -12,7 +12,7 @@ public final class ShownTopic {
     public static void require(ManagedCluster cluster, String name, String id) {
         if (!new ClusterRequests(cluster).topic(name).id().toString().equals(id)) {
             throw ApiException.changedSinceShown(
-                    "The name %s now belongs to another topic than the one that was shown."
+                    "The name %s now belongs to another topic than the one that was shown. Look at that topic before you try again."
                             .formatted(name));
         }
     }

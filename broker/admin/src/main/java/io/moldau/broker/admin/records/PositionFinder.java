@@ -9,6 +9,7 @@ import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.records.codec.RecordView;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
@@ -56,6 +57,7 @@ public record PositionFinder(ReadLimiter limiter, RecordCodecs codecs) {
         var decoders = new HashMap<String, RecordView.Decoders>();
         var failing = new ArrayList<GroupPosition>();
         var others = new ArrayList<GroupPosition>();
+        var denied = new HashSet<String>();
         long endNanos = System.nanoTime() + SCAN_NANOS_MAX;
         int count = Math.min(starts.size(), PARTITIONS_MAX);
         for (int i = 0; i < count && failing.size() < SHOWN_MAX; i++) {
@@ -77,10 +79,11 @@ public record PositionFinder(ReadLimiter limiter, RecordCodecs codecs) {
                                                     topic, _ -> decoders(call, topic, request))),
                                     messages,
                                     System.nanoTime() + leftNanos / (count - i))
-                            : messages.unread("You need READ on the topic to see the record.");
+                            : messages.unread(
+                                    "You need READ on the topic to see and check its records.");
             if (hasUndecodable(position)) {
                 failing.add(position);
-            } else if (start.isStuck()) {
+            } else if (start.isStuck() || (!readable.contains(topic) && denied.add(topic))) {
                 others.add(position);
             }
         }

@@ -83,8 +83,11 @@ export function SubjectsScreen() {
         { label: "Registered", sort: "registeredAtMs", style: "optional", cell: (each) => ago(each.registeredAtMs) },
       ],
       empty: emptyState(
-        "No schemas yet",
-        p(null, "A subject appears when you, a serializer or a command register a schema."),
+        "No schemas to show",
+        p(
+          null,
+          "A subject appears when you, a serializer or a command register a schema, if you may describe its topic.",
+        ),
       ),
       command: "moldau schemas list",
     }),

@@ -233,7 +233,7 @@ final class AvroCheck {
         } else if (!field.hasDefaultValue()) {
             report(
                     location,
-                    "The writer lacks this field, and the reader has no default for it. Only a field with a default can be added or removed (READER_FIELD_MISSING_DEFAULT_VALUE).");
+                    "The writer lacks this field, and the reader has no default for it. A field that only the reader has needs a default (READER_FIELD_MISSING_DEFAULT_VALUE).");
         } else if (!AvroRules.hasUsableDefault(field, deadline)) {
             report(
                     location,
