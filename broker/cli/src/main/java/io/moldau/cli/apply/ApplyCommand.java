@@ -12,6 +12,7 @@ import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.FormattedCommand;
 import io.moldau.cli.common.Poller;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.common.SignalNotice;
 import io.moldau.cli.endpoint.ListenerAccess;
 import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.cli.text.Table;
@@ -22,12 +23,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
-import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.NullMarked;
@@ -47,7 +45,6 @@ import picocli.CommandLine.Parameters;
         })
 public final class ApplyCommand extends FormattedCommand {
     private static final Duration RETRY_BACKOFF = Duration.ofSeconds(1);
-    private static final Pattern LOGIN = Pattern.compile("username\\s*=\\s*\"([^\"]*)\"");
 
     @Parameters(
             paramLabel = "PATH",
@@ -72,7 +69,7 @@ public final class ApplyCommand extends FormattedCommand {
 
     @Option(
             names = "--yes",
-            description = "do not ask before deleting topics, subjects or stored records")
+            description = "do not ask before deleting topics, subjects, users or stored records")
     private boolean yes;
 
     @Option(names = "--skip-passwords", description = "do not read, compare or set passwords")
@@ -104,7 +101,7 @@ public final class ApplyCommand extends FormattedCommand {
     private final Set<String> confirmed = new HashSet<>();
 
     private interface ClusterAction {
-        void run(ClusterReader cluster, Properties settings) throws Exception;
+        void run(ClusterReader cluster) throws Exception;
     }
 
     @Override
@@ -171,8 +168,7 @@ public final class ApplyCommand extends FormattedCommand {
             try (var registry = new ListenerRegistry(settings)) {
                 action.run(
                         new ClusterReader(
-                                admin, registry, new ListenerAccess(admin, settings), progress),
-                        settings);
+                                admin, registry, new ListenerAccess(admin, settings), progress));
             }
         } finally {
             progress.clear();
@@ -185,9 +181,9 @@ public final class ApplyCommand extends FormattedCommand {
             boolean mayRetry = !poller.isLastAttempt();
             var isConnected = new AtomicBoolean();
             try {
-                connected((cluster, settings) -> {
+                connected(cluster -> {
                     isConnected.set(true);
-                    apply(setup, cluster, loginOf(settings), report, mayRetry);
+                    apply(setup, cluster, report, mayRetry);
                 });
                 return;
             } catch (CliException | ExecutionException | RegistryUnavailableException failure) {
@@ -212,17 +208,7 @@ public final class ApplyCommand extends FormattedCommand {
                         || failure.getCause() instanceof InvalidReplicationFactorException;
     }
 
-    private static @Nullable String loginOf(Properties settings) {
-        var login = LOGIN.matcher(settings.getProperty(SaslConfigs.SASL_JAAS_CONFIG, ""));
-        return login.find() ? login.group(1) : null;
-    }
-
-    private void apply(
-            Setup setup,
-            ClusterReader cluster,
-            @Nullable String self,
-            ApplyReport report,
-            boolean mayRetry)
+    private void apply(Setup setup, ClusterReader cluster, ApplyReport report, boolean mayRetry)
             throws Exception {
         var refusal = check ? Optional.<String>empty() : client.pairRefusal();
         if (refusal.isPresent()) {
@@ -237,7 +223,7 @@ public final class ApplyCommand extends FormattedCommand {
         settings.planGroups();
         new SchemaPlanner(setup, cluster, registry, plan).planAll();
         new QuotaPlanner(setup, cluster, plan).planAll();
-        new UserPlanner(setup, cluster, plan, self).planAll();
+        new UserPlanner(setup, cluster, plan).planAll();
 
         var deletions = check ? new Deletions(Map.of(), List.of()) : Deletions.of(plan, cluster);
         plan.notes().forEach(report::add);
@@ -247,7 +233,13 @@ public final class ApplyCommand extends FormattedCommand {
         }
         cluster.progress().clear();
         confirm(deletions.warnings());
-        new PlanExecutor(plan, deletions, cluster, registry, report).run(mayRetry);
+        var notice =
+                dryRun
+                        ? "Interrupted. Nothing was changed."
+                        : "Interrupted. Some changes may have been made. Run the command again to make the others.";
+        try (var _ = new SignalNotice(session(), notice)) {
+            new PlanExecutor(plan, deletions, cluster, registry, report).run(mayRetry);
+        }
     }
 
     /// A repeated attempt asks only about what is new.
@@ -264,7 +256,7 @@ public final class ApplyCommand extends FormattedCommand {
                 new SetupExport(
                         directory,
                         exportPatterns.isEmpty() ? List.of(Ownership.ALL) : exportPatterns);
-        connected((cluster, _) -> export.read(cluster));
+        connected(export::read);
         export.write();
         print(export.counts(), "");
         session().rawOut().flush();

@@ -2,6 +2,7 @@ package io.moldau.cli.apply;
 
 import io.moldau.broker.setting.RecordRetention;
 import io.moldau.cli.admin.SettingsLoss;
+import io.moldau.cli.apply.file.Setup;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.ProgressLine;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.NullMarked;
@@ -25,6 +27,7 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
     static Deletions of(Plan plan, ClusterReader cluster) throws Exception {
         var deletions = new Deletions(new HashMap<>(), new ArrayList<>());
         var byTarget = new LinkedHashMap<Target, List<Operation.AlterSetting>>();
+        var removedUsers = new TreeSet<String>();
         for (var change : plan.changes()) {
             if (change.verb() == Change.Verb.DELETE) {
                 deletions.warnings.add(
@@ -34,10 +37,14 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
                                         change.target().type() == EntryType.TOPIC
                                                 ? "records"
                                                 : "versions"));
+            } else if (isUnlistedUser(change.target())) {
+                removedUsers.add(Setup.nameOf(change.target().name()));
             } else if (change.operation() instanceof Operation.AlterSetting setting) {
                 byTarget.computeIfAbsent(change.target(), _ -> new ArrayList<>()).add(setting);
             }
         }
+        removedUsers.forEach(name ->
+                deletions.warnings.add("This removes the user %s with its ACLs.".formatted(name)));
         byTarget.values()
                 .removeIf(settings ->
                         settings.stream()
@@ -69,6 +76,11 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
                     "The cluster's retention is lowered while that of topics changes, which together may delete more records.");
         }
         return deletions;
+    }
+
+    private static boolean isUnlistedUser(Target target) {
+        return target.location() == null
+                && (target.type() == EntryType.PASSWORD || target.type() == EntryType.ACLS);
     }
 
     /// A preview takes several requests, which a topic that keeps more does not need.

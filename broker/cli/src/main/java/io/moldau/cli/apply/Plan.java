@@ -32,6 +32,10 @@ final class Plan {
         return mode;
     }
 
+    boolean prunes() {
+        return prunes;
+    }
+
     List<Change> changes() {
         return changes;
     }
@@ -80,6 +84,15 @@ final class Plan {
 
     void keep(Target target, String message) {
         notes.add(new Outcome(target, Outcome.Result.KEPT, message));
+    }
+
+    /// Notes a listed object that is missing, and that the command cannot create.
+    void cannotProvide(Target target, String message) {
+        if (mode == Mode.CHECK) {
+            keep(target, message);
+        } else {
+            notes.add(Outcome.failed(target, message));
+        }
     }
 
     void unchecked(Target target, String message) {

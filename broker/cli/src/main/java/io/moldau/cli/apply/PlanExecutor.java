@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -100,11 +101,13 @@ final class PlanExecutor {
 
     /// @param mayRetry whether to fail at the end if the cluster has too few brokers
     void run(boolean mayRetry) throws Exception {
-        // A topic that gets a retention of its own must not lose records to a lower default first.
+        // Without its denials and quotas, a user that can still log in would gain access.
+        send(Operation.class, DeletePassword.class::isInstance, this::alterPasswords);
         if (deletions.lowersDefaults()) {
-            alterSettings(ConfigResource.Type.TOPIC);
+            lowerDefaults();
+        } else {
+            alterSettings(ConfigResource.Type.BROKER);
         }
-        alterSettings(ConfigResource.Type.BROKER);
         send(CreateTopic.class, _ -> true, this::createTopics);
         send(AddPartitions.class, _ -> true, this::addPartitions);
         if (!deletions.lowersDefaults()) {
@@ -118,12 +121,34 @@ final class PlanExecutor {
         sendEach(DeleteSubject.class, each -> registry.delete(each.subject()));
         send(DeleteTopic.class, _ -> true, this::deleteTopics);
         // The passwords come last, because a new one for this client closes its connections.
-        send(
-                Operation.class,
-                each -> each instanceof SetPassword || each instanceof DeletePassword,
-                this::alterPasswords);
+        send(Operation.class, SetPassword.class::isInstance, this::alterPasswords);
         if (mayRetry && brokerShortage != null) {
             throw brokerShortage;
+        }
+    }
+
+    /// A topic that gets a retention of its own must not lose records to a lower default.
+    private void lowerDefaults() throws Exception {
+        alterSettings(ConfigResource.Type.TOPIC);
+        var unchanged =
+                Stream.concat(
+                                failed.stream(),
+                                plan.notes().stream()
+                                        .filter(note -> note.result() == Outcome.Result.FAILED)
+                                        .map(Outcome::target))
+                        .filter(target -> target.type() == EntryType.TOPIC)
+                        .findAny();
+        if (unchanged.isEmpty()) {
+            alterSettings(ConfigResource.Type.BROKER);
+            return;
+        }
+        for (var change : plan.changes()) {
+            if (change.target().type() == EntryType.CLUSTER && deletions.affects(change)) {
+                fail(
+                        change,
+                        "They lower the retention, and the topic %s has not got its own settings. Correct that first."
+                                .formatted(unchanged.get().name()));
+            }
         }
     }
 

@@ -7,6 +7,8 @@ import io.moldau.cli.apply.file.Ownership.Kind;
 import io.moldau.cli.apply.file.Setup;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaKey;
+import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -33,11 +35,26 @@ record QuotaPlanner(Setup setup, ClusterReader cluster, Plan plan) {
                     "Could not look for quotas that no file lists. " + denial.get());
             return;
         }
+        // An address keeps the spelling with which it is stored, or it would have two quotas.
+        var spellings = new HashMap<InetAddress, QuotaEntity>();
+        for (var entity : current.keySet()) {
+            QuotaEntities.addressOf(entity).ifPresent(address -> spellings.put(address, entity));
+        }
+        var listed = new HashMap<QuotaEntity, QuotaEntity>();
         setup.quotas()
-                .forEach((entity, quota) ->
-                        set(entity, quota.limits(), current.getOrDefault(entity, Map.of())));
-        current.forEach((entity, limits) ->
-                limits.forEach((key, value) -> pruneIfUnlisted(entity, key, value)));
+                .forEach((entity, quota) -> {
+                    var stored =
+                            current.containsKey(entity)
+                                    ? entity
+                                    : QuotaEntities.addressOf(entity)
+                                            .map(spellings::get)
+                                            .orElse(entity);
+                    listed.put(stored, entity);
+                    set(entity, stored, quota.limits(), current.getOrDefault(stored, Map.of()));
+                });
+        current.forEach((stored, limits) ->
+                limits.forEach((key, value) ->
+                        pruneIfUnlisted(listed.getOrDefault(stored, stored), stored, key, value)));
     }
 
     private Target targetOf(QuotaEntity entity) {
@@ -49,7 +66,10 @@ record QuotaPlanner(Setup setup, ClusterReader cluster, Plan plan) {
     }
 
     private void set(
-            QuotaEntity entity, Map<QuotaKey, Double> wanted, Map<QuotaKey, Double> current) {
+            QuotaEntity entity,
+            QuotaEntity stored,
+            Map<QuotaKey, Double> wanted,
+            Map<QuotaKey, Double> current) {
         wanted.forEach((key, value) -> {
             var before = current.get(key);
             if (!value.equals(before)) {
@@ -66,12 +86,13 @@ record QuotaPlanner(Setup setup, ClusterReader cluster, Plan plan) {
                                                 : " (from %s)"
                                                         .formatted(
                                                                 QuotaValues.format(key, before))),
-                        new Operation.AlterQuota(entity, key, value));
+                        new Operation.AlterQuota(stored, key, value));
             }
         });
     }
 
-    private void pruneIfUnlisted(QuotaEntity entity, QuotaKey key, double value) {
+    private void pruneIfUnlisted(
+            QuotaEntity entity, QuotaEntity stored, QuotaKey key, double value) {
         var listed = setup.quotas().get(entity);
         if (listed != null && listed.limits().containsKey(key)) {
             return;
@@ -83,7 +104,7 @@ record QuotaPlanner(Setup setup, ClusterReader cluster, Plan plan) {
                                 key,
                                 QuotaValues.format(key, value),
                                 QuotaEntities.describe(entity));
-        var removal = new Operation.AlterQuota(entity, key, null);
+        var removal = new Operation.AlterQuota(stored, key, null);
         if (listed != null
                 || (owner.kind() == Kind.USER
                         && setup.users().containsKey(Setup.USER_PREFIX + owner.name()))) {

@@ -4,10 +4,19 @@ import io.moldau.cli.apply.file.Ownership.Kind;
 import io.moldau.cli.apply.file.Setup;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.schemas.RegistryClient;
+import io.moldau.cli.schemas.RegistryContent;
+import io.moldau.cli.schemas.RegistryReader;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /// Compares the subjects of the schema registry and their settings.
@@ -18,9 +27,12 @@ record SchemaPlanner(Setup setup, ClusterReader cluster, SubjectClient registry,
 
     void planAll() throws Exception {
         var global = setup.registry();
-        if (global != null) {
+        if (global != null && !(global.config().isEmpty() && cluster.registry().isAbsent())) {
             var target = new Target(EntryType.CLUSTER, "schema registry", global.location());
-            plan.compare(target, () -> configure(target, global));
+            plan.compare(target, () -> configure(target, global, registry.config("")));
+        } else if (setup.ownership().ownsCluster() && !cluster.registry().isAbsent()) {
+            var target = new Target(EntryType.CLUSTER, "schema registry", null);
+            plan.compare(target, () -> reportUnlistedSettings(target));
         }
         int done = 0;
         for (var subject : setup.subjects().values()) {
@@ -34,15 +46,25 @@ record SchemaPlanner(Setup setup, ClusterReader cluster, SubjectClient registry,
         }
     }
 
+    private void reportUnlistedSettings(Target target) {
+        var current = new TreeMap<>(registry.config(""));
+        REGISTRY_DEFAULTS.forEach(current::remove);
+        current.forEach((name, value) ->
+                plan.keep(
+                        target,
+                        "No file lists %s. List it, or write 'cluster: {schemaRegistry: {}}' and remove it with --prune."
+                                .formatted(describe(name, value, "the schema registry"))));
+    }
+
     /// Returns whether a setting changes.
-    private boolean configure(Target target, Setup.Subject subject) {
-        var current = registry.config(subject.name());
+    private boolean configure(Target target, Setup.Subject subject, Map<String, Object> current) {
         var owner = subject.name().isEmpty() ? "the schema registry" : subject.name();
         int changeCount = plan.changes().size();
         subject.config()
                 .forEach((name, value) -> {
                     var before = current.get(name);
-                    if (!value.equals(before)) {
+                    if (before == null
+                            || !Contracts.canonical(value).equals(Contracts.canonical(before))) {
                         plan.add(
                                 target,
                                 Change.Verb.SET,
@@ -50,10 +72,12 @@ record SchemaPlanner(Setup setup, ClusterReader cluster, SubjectClient registry,
                                         .formatted(
                                                 name,
                                                 owner,
-                                                value,
+                                                Contracts.shown(value),
                                                 before == null
                                                         ? ""
-                                                        : " (from %s)".formatted(before)),
+                                                        : " (from %s)"
+                                                                .formatted(
+                                                                        Contracts.shown(before))),
                                 new Operation.ConfigureSubject(subject.name(), name, value));
                     }
                 });
@@ -71,40 +95,68 @@ record SchemaPlanner(Setup setup, ClusterReader cluster, SubjectClient registry,
     }
 
     private static String describe(String name, Object value, String owner) {
-        return "the setting %s=%s of %s".formatted(name, value, owner);
+        return "the setting %s=%s of %s".formatted(name, Contracts.shown(value), owner);
     }
 
     private void compare(Target target, Setup.Subject subject) {
-        boolean isReconfigured = configure(target, subject);
-        if (subject.versions().isEmpty()) {
-            return;
+        var current = registry.config(subject.name());
+        boolean isReconfigured = configure(target, subject, current);
+        if (!current.containsKey("alias")) {
+            compareVersions(target, subject, isReconfigured);
+        } else if (plan.prunes()) {
+            // Until the alias is removed, each request for a version would reach its target.
+            subject.versions().forEach(version -> addRegistration(target, subject, version));
         }
-        var registered = registry.versions(subject.name());
+    }
+
+    private void compareVersions(Target target, Setup.Subject subject, boolean isReconfigured) {
+        var versions = subject.versions();
+        var registered =
+                versions.isEmpty() ? List.<Integer>of() : registry.versions(subject.name());
         var missing = new ArrayList<Setup.Version>();
-        int last = 0;
-        for (var version : subject.versions()) {
-            last = registered.isEmpty() ? 0 : registry.find(subject, version).orElse(0);
-            if (last == 0) {
+        SubjectClient.Found last = null;
+        for (var version : versions) {
+            last = registered.isEmpty() ? null : registry.find(subject, version).orElse(null);
+            if (last == null) {
                 missing.add(version);
+                continue;
             }
+            // Registering one would make an older schema the latest.
+            missing.forEach(older ->
+                    plan.keep(
+                            target,
+                            "%s lacks %s, but has a version that is listed after it. Remove it from 'versions', or move it to the end."
+                                    .formatted(subject.name(), older.file())));
+            missing.clear();
         }
-        if (last > 0 && !missing.isEmpty()) {
-            // Registering it would make an older schema the latest.
-            plan.keep(
-                    target,
-                    "%s lacks %s, but has a version that is listed after it. Remove it from 'versions', or move it to the end."
-                            .formatted(subject.name(), missing.getFirst().file()));
-        } else if (last > 0 && last != registered.getLast()) {
+        if (last == null) {
+            missing.forEach(version -> register(target, subject, version, isReconfigured));
+        } else if (last.number() != registered.getLast()) {
             plan.keep(
                     target,
                     "%s is version %s of %s, but the latest is %s. Add that one to the files, or delete it with 'moldau schemas delete'."
                             .formatted(
-                                    subject.versions().getLast().file(),
-                                    last,
+                                    versions.getLast().file(),
+                                    last.number(),
                                     subject.name(),
                                     registered.getLast()));
         } else {
-            missing.forEach(version -> register(target, subject, version, isReconfigured));
+            reportUnlistedContract(target, subject, last);
+        }
+    }
+
+    /// A version that lists no metadata or no rules inherits those of the one before it.
+    private void reportUnlistedContract(
+            Target target, Setup.Subject subject, SubjectClient.Found latest) {
+        for (var field : RegistryContent.CONTRACT_FIELDS) {
+            if (Contracts.hasContent(latest.json().get(field))
+                    && subject.versions().stream().noneMatch(each -> each.body().containsKey(field))
+                    && !registry.addsToVersions(subject.name(), field)) {
+                plan.keep(
+                        target,
+                        "No file lists the %s of version %s of %s. List it, or write '%s: {}' to register a version without it."
+                                .formatted(field, latest.number(), subject.name(), field));
+            }
         }
     }
 
@@ -121,6 +173,10 @@ record SchemaPlanner(Setup setup, ClusterReader cluster, SubjectClient registry,
             throw CliException.failure(
                     "%s is incompatible: %s".formatted(version.file(), String.join(" ", problems)));
         }
+        addRegistration(target, subject, version);
+    }
+
+    private void addRegistration(Target target, Setup.Subject subject, Setup.Version version) {
         plan.add(
                 target,
                 Change.Verb.REGISTER,
@@ -131,7 +187,7 @@ record SchemaPlanner(Setup setup, ClusterReader cluster, SubjectClient registry,
     private void planUnlisted() throws Exception {
         var names = cluster.ownedSubjects(setup.ownership());
         names.removeAll(setup.subjects().keySet());
-        for (var name : names) {
+        for (var name : plan.prunes() && names.size() > 1 ? referrersFirst(names) : names) {
             var target = new Target(EntryType.SCHEMA, name, null);
             var config = registry.config(name);
             config.forEach((setting, value) ->
@@ -153,5 +209,34 @@ record SchemaPlanner(Setup setup, ClusterReader cluster, SubjectClient registry,
                         new Operation.DeleteSubject(name));
             }
         }
+    }
+
+    /// The registry rejects the deletion of a subject that another one refers to.
+    private Collection<String> referrersFirst(Set<String> names) {
+        var content =
+                new RegistryReader(new RegistryClient(cluster.registry()), cluster.progress())
+                        .read(names, List.of());
+        var referrers = new HashMap<String, Set<String>>();
+        for (var version : content.versions().values()) {
+            if (!version.isDeleted()) {
+                for (var target : content.referencesOf(version).values()) {
+                    referrers
+                            .computeIfAbsent(target.subject(), _ -> new TreeSet<>())
+                            .add(version.name().subject());
+                }
+            }
+        }
+        var ordered = new LinkedHashSet<String>();
+        names.forEach(name -> addAfterReferrers(name, referrers, ordered));
+        return ordered;
+    }
+
+    /// Consumes `referrers`, which ends a cycle.
+    private static void addAfterReferrers(
+            String name, Map<String, Set<String>> referrers, Set<String> ordered) {
+        Objects.requireNonNullElse(referrers.remove(name), Set.<String>of()).stream()
+                .filter(each -> !each.equals(name))
+                .forEach(each -> addAfterReferrers(each, referrers, ordered));
+        ordered.add(name);
     }
 }

@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
@@ -20,6 +21,12 @@ import org.jspecify.annotations.NullMarked;
 /// Compares the settings of topics, groups and the cluster.
 @NullMarked
 record SettingsPlanner(Setup setup, ClusterReader cluster, Plan plan) {
+    private static final Set<String> THROTTLES =
+            Set.of(
+                    "leader.replication.throttled.rate",
+                    "follower.replication.throttled.rate",
+                    "replica.alter.log.dirs.io.max.bytes.per.second");
+
     void planGroups() throws Exception {
         var configs = cluster.configs(ConfigResource.Type.GROUP, setup.groups().keySet());
         for (var group : setup.groups().entrySet()) {
@@ -107,7 +114,7 @@ record SettingsPlanner(Setup setup, ClusterReader cluster, Plan plan) {
                         .collect(Collectors.toSet());
         listed.config()
                 .forEach((name, value) -> {
-                    if (!known.contains(name)
+                    if (!isKnown(name, known)
                             || !UrlSecrets.hideInSetting(name, value).equals(value)) {
                         throw listed.location()
                                 .invalid(
@@ -126,6 +133,12 @@ record SettingsPlanner(Setup setup, ClusterReader cluster, Plan plan) {
                                                                         "Set a secret or a plug-in's setting with 'moldau configs set'.")));
                     }
                 });
+    }
+
+    /// A node lists a listener's own setting and a replication throttle only while it is set.
+    private static boolean isKnown(String name, Set<String> listed) {
+        return listed.contains(name.replaceFirst("^listener\\.name\\.[^.]+\\.", ""))
+                || THROTTLES.contains(name);
     }
 
     void compare(Target target, ConfigResource resource, Map<String, String> wanted, Config current)

@@ -91,6 +91,9 @@ final class SetupExport {
                     add("topics", topics(cluster));
                     add("groups", groups(cluster));
                     add("schemas", subjects.read(cluster, ownership));
+                    if (!subjects.ignored().isEmpty()) {
+                        document.put("ignores", Map.of("subjects", subjects.ignored()));
+                    }
                     add("users", users(cluster));
                     add("quotas", quotas(cluster));
                 });
@@ -101,11 +104,10 @@ final class SetupExport {
         }
     }
 
+    /// An empty section is written too, so that its later objects can be pruned.
     private void add(String section, List<Map<String, Object>> entries) {
         counts.row(section, entries.size());
-        if (!entries.isEmpty()) {
-            document.put(section, entries);
-        }
+        document.put(section, entries);
     }
 
     /// Returns a mapping with the fields in order, without those that are false or empty.
@@ -151,7 +153,12 @@ final class SetupExport {
             var registry =
                     new TreeMap<>(new SubjectClient(cluster.registry(), Map.of()).config(""));
             SchemaPlanner.REGISTRY_DEFAULTS.forEach(registry::remove);
-            section.putAll(entry("schemaRegistry", registry));
+            if (Contracts.hasSecret(registry)) {
+                omissions.add(
+                        "The schema registry's settings are left out, because their metadata has a sensitive property.");
+            } else {
+                section.put("schemaRegistry", registry);
+            }
         }
         document.put("cluster", section);
     }
@@ -264,7 +271,7 @@ final class SetupExport {
                     if (ownership.owns(owner.kind(), owner.name())
                             && isExpressible(
                                     "The quota of " + QuotaEntities.describe(entity),
-                                    Setup.quotaProblem(entity))) {
+                                    QuotaEntities.spellingProblem(entity))) {
                         var config = new LinkedHashMap<String, Object>();
                         limits.forEach((key, value) ->
                                 config.put(key.toString(), scalar(QuotaValues.format(key, value))));

@@ -65,8 +65,14 @@ final class SubjectClient {
         return listed.stream().map(RegistryClient::number).sorted().toList();
     }
 
-    /// Returns the number that the version has in the subject, if it is registered.
-    Optional<Integer> find(Setup.Subject subject, Setup.Version version) {
+    /// A version of the registry.
+    ///
+    /// @param json as the registry returns it
+    record Found(int number, Map<?, ?> json) {}
+
+    /// Returns the version of the subject that has the schema. If the files list no metadata or no
+    /// rules, it may have any.
+    Optional<Found> find(Setup.Subject subject, Setup.Version version) {
         var response =
                 body(version)
                         .map(body ->
@@ -74,9 +80,21 @@ final class SubjectClient {
                                         "POST",
                                         "subjects/" + RegistryClient.segment(subject.name()),
                                         body));
-        // The registration reports the cause of any other error.
+        // The registration reports the cause of an error. A lookup also searches other contexts.
         return response.filter(found -> found.errorCode() == 0)
-                .map(found -> remember(version, found.json()));
+                .map(found -> (Map<?, ?>) found.json())
+                .filter(json -> subject.name().equals(json.get("subject")))
+                .map(json -> new Found(remember(version, json), json));
+    }
+
+    /// Returns whether the settings that apply to the subject add the field to each new version.
+    ///
+    /// @param field `metadata` or `ruleSet`
+    boolean addsToVersions(String subject, String field) {
+        var config =
+                (Map<?, ?>) client.send("GET", configPath(subject) + "?defaultToGlobal=true", null);
+        var suffix = Character.toUpperCase(field.charAt(0)) + field.substring(1);
+        return config.get("default" + suffix) != null || config.get("override" + suffix) != null;
     }
 
     private int remember(Setup.Version version, Object json) {

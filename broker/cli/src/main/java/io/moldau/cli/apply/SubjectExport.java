@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /// Exports the subjects of the schema registry, with a file for each version that is not deleted.
@@ -34,13 +35,20 @@ final class SubjectExport {
     /// In lower case, because a file system may ignore the case.
     private final Set<String> usedNames = new HashSet<>();
 
+    private final Set<String> withSecrets = new TreeSet<>();
+
     SubjectExport(List<String> omissions) {
         this.omissions = omissions;
     }
 
+    /// Returns the subjects that are left out, and that the files therefore must not own.
+    List<String> ignored() {
+        return List.copyOf(withSecrets);
+    }
+
     List<Map<String, Object>> read(ClusterReader cluster, Ownership ownership) throws Exception {
         var names = cluster.ownedSubjects(ownership);
-        if (names.isEmpty()) {
+        if (names.isEmpty() && (!ownership.ownsCluster() || cluster.registry().isAbsent())) {
             return List.of();
         }
         var content =
@@ -48,11 +56,17 @@ final class SubjectExport {
                         .read(names, List.of());
         content.configs().keySet().stream()
                 .filter(name -> !name.isEmpty() && ownership.owns(Kind.SUBJECT, name))
+                // The root of the contexts reports a level even if it has none.
+                .filter(name ->
+                        !name.equals(RegistryContent.ROOT)
+                                || !SchemaPlanner.REGISTRY_DEFAULTS.equals(
+                                        content.configs().get(name)))
                 .forEach(names::add);
+        removeSecrets(names, content);
         var versions = new HashMap<String, List<RegistryContent.Entry>>();
         for (var version : content.versions().values()) {
             var subject = version.name().subject();
-            if (!version.isDeleted() && !content.isAlias(subject)) {
+            if (names.contains(subject) && !version.isDeleted() && !content.isAlias(subject)) {
                 versions.computeIfAbsent(subject, _ -> new ArrayList<>()).add(version);
                 addFile(version);
             }
@@ -77,6 +91,20 @@ final class SubjectExport {
             }
         }
         return entries;
+    }
+
+    private void removeSecrets(Set<String> names, RegistryContent content) {
+        names.stream()
+                .filter(name -> Contracts.hasSecret(content.configs().get(name)))
+                .forEach(withSecrets::add);
+        content.versions().values().stream()
+                .filter(version -> !version.isDeleted() && Contracts.hasSecret(version.schema()))
+                .forEach(version -> withSecrets.add(version.name().subject()));
+        names.removeAll(withSecrets);
+        withSecrets.forEach(name ->
+                omissions.add(
+                        "The subject %s is left out, because its metadata has a sensitive property."
+                                .formatted(name)));
     }
 
     private void addFile(RegistryContent.Entry version) {
@@ -117,14 +145,21 @@ final class SubjectExport {
                                         file == null ? "version" : "file",
                                         file == null ? target.version() : file));
                     });
-            listed.add(
+            var fields =
                     SetupExport.entry(
                             "file", Objects.requireNonNull(files.get(version.name())),
                             "references", references,
-                            "metadata", version.schema().getOrDefault("metadata", Map.of()),
-                            "ruleSet", version.schema().getOrDefault("ruleSet", Map.of()),
                             // The subject may have had another level when it accepted the version.
-                            "force", !listed.isEmpty()));
+                            "force", !listed.isEmpty());
+            for (var field : RegistryContent.CONTRACT_FIELDS) {
+                // Without the field, a version would inherit that of the one before it.
+                if (version.schema().containsKey(field)
+                        || (!listed.isEmpty()
+                                && Contracts.hasContent(listed.getLast().get(field)))) {
+                    fields.put(field, version.schema().getOrDefault(field, Map.of()));
+                }
+            }
+            listed.add(fields);
         }
         entry.putAll(
                 listed.size() == 1 ? listed.getFirst() : SetupExport.entry("versions", listed));

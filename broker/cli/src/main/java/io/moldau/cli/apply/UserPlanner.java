@@ -34,13 +34,12 @@ final class UserPlanner {
     private NavigableMap<String, List<ScramMechanism>> credentials = new TreeMap<>();
     private @Nullable Set<String> admins;
 
-    /// @param self the user that the command has logged in as, if it is known
-    UserPlanner(Setup setup, ClusterReader cluster, Plan plan, @Nullable String self) {
+    UserPlanner(Setup setup, ClusterReader cluster, Plan plan) {
         this.setup = setup;
         this.ownership = setup.ownership();
         this.cluster = cluster;
         this.plan = plan;
-        this.self = self;
+        this.self = cluster.api().self().orElse(null);
     }
 
     void planAll() throws Exception {
@@ -121,7 +120,7 @@ final class UserPlanner {
                         "the user " + user.name(),
                         new Operation.SetPassword(user));
             } else if (user.hasPassword() && !exists) {
-                plan.keep(
+                plan.cannotProvide(
                         passwordOf(user),
                         "%s has no password. Apply its passwordFile, or run: moldau users add %s"
                                 .formatted(user.name(), ShellWords.quote(user.name())));

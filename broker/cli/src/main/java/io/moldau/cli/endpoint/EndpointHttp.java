@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
@@ -45,6 +46,15 @@ final class EndpointHttp {
 
     boolean clientUsesTls() {
         return protocol().endsWith("SSL");
+    }
+
+    /// Returns the name with which the client logs in, if it has a password.
+    Optional<String> userName() {
+        return protocol().startsWith("SASL")
+                        && new HttpCredentials(settings).loginOptions().get("username")
+                                instanceof String name
+                ? Optional.of(name)
+                : Optional.empty();
     }
 
     private String protocol() {

@@ -46,13 +46,17 @@ record HttpCredentials(Map<String, Object> settings) {
         return (String) settings.get("sasl.mechanism");
     }
 
+    /// Returns the options of the client's JAAS entry.
+    Map<String, ?> loginOptions() {
+        return JaasContext.loadClientContext(settings)
+                .configurationEntries()
+                .getFirst()
+                .getOptions();
+    }
+
     /// The node recognizes the id of a delegation token.
     private Optional<String> basic() {
-        var options =
-                JaasContext.loadClientContext(settings)
-                        .configurationEntries()
-                        .getFirst()
-                        .getOptions();
+        var options = loginOptions();
         return options.get("username") instanceof String user
                         && options.get("password") instanceof String password
                 ? Optional.of("Basic " + base64((user + ":" + password).getBytes(UTF_8)))

@@ -7,6 +7,7 @@ import io.moldau.broker.admin.model.AccessModel.UserSummary;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.cli.common.CliException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,10 +21,11 @@ import org.jspecify.annotations.NullMarked;
 public final class ListenerAccess {
     private final AdminApiClient api;
     private final Diagnostics diagnostics;
+    private final EndpointHttp http;
 
     /// @param settings those of the admin client
     public ListenerAccess(Admin admin, Properties settings) {
-        var http = new EndpointHttp(settings);
+        this.http = new EndpointHttp(settings);
         var locator = new EndpointLocator(admin, List.of(), http.clientUsesTls());
         var listeners = new ListenerPages(admin, settings);
         this.api = new AdminApiClient(admin, locator, http, listeners);
@@ -32,6 +34,11 @@ public final class ListenerAccess {
 
     public Diagnostics diagnostics() {
         return diagnostics;
+    }
+
+    /// Returns the user that the command logs in as with a password.
+    public Optional<String> self() {
+        return http.userName();
     }
 
     /// Returns the SCRAM users that bypass the ACLs.

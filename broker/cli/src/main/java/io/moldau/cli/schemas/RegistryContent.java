@@ -35,7 +35,7 @@ public record RegistryContent(
         Map<String, Integer> maxIds,
         Map<String, String> leftOut) {
     /// Its settings apply to all contexts.
-    static final String ROOT = ":.__GLOBAL:";
+    public static final String ROOT = ":.__GLOBAL:";
 
     public static final List<String> CONTRACT_FIELDS = List.of("metadata", "ruleSet");
 

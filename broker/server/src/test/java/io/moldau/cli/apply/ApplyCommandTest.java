@@ -277,4 +277,47 @@ class ApplyCommandTest {
         assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
         assertThat(result.text()).startsWith("Waiting. ").contains("\nmoldau: ");
     }
+
+    @Test
+    void theClusterKeepsItsRetentionIfATopicDoesNotGetItsOwn() throws IOException {
+        run("topics create archive").assertSuccess();
+        var resources =
+                file(
+                        "{'cluster': {'config': {'log.retention.ms': '1d'}}, 'topics': [{'name': 'archive', 'config': {'retention.ms': -1, 'segment.msec': 1}}]}");
+
+        var result = run("apply --yes " + resources);
+
+        assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
+        assertThat(result.text()).contains("Nothing was changed.").doesNotContain("Set log.");
+    }
+
+    @Test
+    void setsClusterSettingsThatANodeListsOnlyWhileTheyAreSet() throws IOException {
+        var json =
+                "{'cluster': {'config': {'leader.replication.throttled.rate': 1000000, 'listener.name.plaintext.max.connections': 500}}}";
+
+        assertThat(apply(json).assertSuccess()).contains("Made 2 changes.");
+        assertThat(apply(json).assertSuccess()).startsWith("The cluster matches");
+    }
+
+    @Test
+    void anAddressHasOneQuotaInAnySpelling() throws IOException {
+        run("quotas set --for-ip 0:0:0:0:0:0:0:9 connection_creation_rate=5").assertSuccess();
+        var json = "{'quotas': [{'ip': '::9', 'config': {'connection_creation_rate': 7}}]}";
+
+        assertThat(apply(json).assertSuccess()).contains("to 7 (from 5)");
+        assertThat(apply(json).assertSuccess()).startsWith("The cluster matches");
+    }
+
+    @Test
+    void aRemovedUserLosesItsPasswordBeforeItsDenials() throws IOException {
+        apply(
+                        "{'users': [{'name': 'leaver', 'passwordFile': 'password', 'acls': [{'topic': 't', 'deny': true, 'operations': ['All']}]}]}")
+                .assertSuccess();
+
+        assertThat(
+                        run("apply --prune --yes " + file("{'owns': 'leaver', 'users': []}"))
+                                .assertSuccess())
+                .containsSubsequence("Removed the user leaver.", "Removed the ACL that denies");
+    }
 }

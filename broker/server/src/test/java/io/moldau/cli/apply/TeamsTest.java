@@ -275,13 +275,43 @@ class TeamsTest {
         assertThat(run("apply --check " + payments).status()).isEqualTo(ExitStatus.DRIFT);
         asBob("topics list").assertSuccess();
 
-        assertThat(run("apply --prune " + payments).assertSuccess()).contains("Made 4 changes.");
+        assertThat(run("apply --prune " + payments).text())
+                .contains("This removes the user payments-bob", "Not confirmed");
+        assertThat(run("apply --prune --yes " + payments).assertSuccess())
+                .contains("Made 4 changes.");
 
         assertThat(asBob("topics list").text()).contains("Authentication failed");
         assertThat(run("acls list").text() + run("quotas list").text() + run("users list").text())
                 .doesNotContain("payments-bob")
                 .contains("search-indexer", "search-batch");
         assertThat(run("apply --check " + setup).assertSuccess()).isEqualTo(MATCHES);
+    }
+
+    @Test
+    void theCommandsOwnUserIsNotPrunedInAnySpellingOfItsLogin() throws IOException {
+        edit(
+                "payments/access.yaml",
+                "{topic: payments-orders, operations: [Read, Write]}",
+                "{cluster: true, operations: [All]}");
+        run("apply " + setup.resolve("payments/access.yaml")).assertSuccess();
+        write(".self.yaml", "{owns: {users: [payments-bob]}, users: []}");
+        write(
+                ".bob.properties",
+                """
+                security.protocol=SASL_PLAINTEXT
+                sasl.mechanism=SCRAM-SHA-512
+                sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username='payments-bob' password="bob's";
+                """);
+
+        var result =
+                CommandResult.of(
+                        "apply --prune %s -b %s --command-config %s"
+                                .formatted(
+                                        setup.resolve(".self.yaml"),
+                                        nodes.bootstrap(),
+                                        setup.resolve(".bob.properties")));
+
+        assertThat(result.assertSuccess()).contains("No file lists payments-bob. It is not pruned");
     }
 
     @Test
@@ -463,11 +493,12 @@ class TeamsTest {
         assertThat(run("apply --check " + exported).assertSuccess()).isEqualTo(MATCHES);
         assertThat(contentOf(exported).toString())
                 .contains("payments-bob")
-                .doesNotContain("bob's", "root");
+                .doesNotContain("bob's", "root", "__GLOBAL");
 
         try (var empty = cluster("second")) {
-            assertThat(run(empty, "root", "root", "apply " + exported, "").assertSuccess())
-                    .contains("payments-bob has no password.");
+            var withoutPasswords = run(empty, "root", "root", "apply " + exported, "");
+            assertThat(withoutPasswords.status()).isEqualTo(ExitStatus.FAILURE);
+            assertThat(withoutPasswords.text()).contains("payments-bob has no password.");
             assertThat(run(empty, "root", "root", "apply " + setup, "").assertSuccess())
                     .contains("Created the user payments-bob.", "Made 3 changes.");
             run(empty, "root", "root", "apply --export " + again, "").assertSuccess();

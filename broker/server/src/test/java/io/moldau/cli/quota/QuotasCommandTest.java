@@ -133,6 +133,7 @@ class QuotasCommandTest {
                 "set --for-user a --for-default-user producer_byte_rate=1 | Use either",
                 "set --for-user User:a producer_byte_rate=1 | Write 'a'",
                 "set --for-user a producer_byte_rate=10MB | a power of 1000 or of 1024",
+                "set --for-user * producer_byte_rate=1 | A quota has no wildcard",
                 "set --for-user a producer_rate=1 | There is no quota producer_rate",
                 "set --for-user a request_percentage=1 producer_byte_rate=0 | greater than 0",
                 "set --for-user a connection_creation_rate=1 | only for an IP",

@@ -2,6 +2,7 @@ package io.moldau.cli.apply.file;
 
 import io.moldau.broker.setting.SettingUnits;
 import io.moldau.broker.text.EditDistance;
+import io.moldau.cli.common.CliException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the fields of one entry by their types. A field without a value counts as absent.
+/// Reads the fields of one entry by their types. A field that is null counts as absent.
 @NullMarked
 record Fields(Location location, Map<String, Value.Field> byName) {
     /// YAML 1.1 reads such a number as octal, and YAML 1.2 as decimal.
@@ -54,7 +55,16 @@ record Fields(Location location, Map<String, Value.Field> byName) {
         return field == null ? location : field.location();
     }
 
+    boolean isBlank(String name) {
+        var field = byName.get(name);
+        return field != null && field.value() instanceof Value.Null value && value.isBlank();
+    }
+
+    /// A blank is rejected, because the default may give more access, as for `deny` and `host`.
     @Nullable String text(String name) {
+        if (isBlank(name)) {
+            throw missing(name);
+        }
         var value = get(name);
         return value == null ? null : textOf(value, name);
     }
@@ -62,9 +72,13 @@ record Fields(Location location, Map<String, Value.Field> byName) {
     String requiredText(String name) {
         var text = text(name);
         if (text == null) {
-            throw locationOf(name).invalid("The entry needs a value for '%s'.".formatted(name));
+            throw missing(name);
         }
         return text;
+    }
+
+    private CliException missing(String name) {
+        return locationOf(name).invalid("The entry needs a value for '%s'.".formatted(name));
     }
 
     static String textOf(Value value, String name) {
@@ -74,7 +88,7 @@ record Fields(Location location, Map<String, Value.Field> byName) {
         throw value.location()
                 .invalid(
                         value instanceof Value.Null
-                                ? "'%s' has no value. Remove it, or write one; put one with a comma or # in quotes."
+                                ? "'%s' has no value. Remove it, or write one after ': ', with the space; put one with a comma or # in quotes."
                                         .formatted(name)
                                 : "'%s' must be one value, not a list or fields.".formatted(name));
     }

@@ -62,7 +62,7 @@ record JsonDocument(Path file, JsonParser in) {
             return new Value.Sequence(location, items);
         }
         return in.hasToken(JsonToken.VALUE_NULL)
-                ? new Value.Null(location)
+                ? new Value.Null(location, false)
                 : new Value.Scalar(location, in.getText(), in.hasToken(JsonToken.VALUE_STRING));
     }
 }

@@ -69,6 +69,9 @@ public final class Ownership {
     /// For each file with `owns`, where its names are listed. An empty list in that file counts.
     private final Map<Path, Set<Listing>> listings = new HashMap<>();
 
+    /// Each `ignores` of a kind that its document does not own.
+    private final Map<Kind, Location> detachedIgnores = new EnumMap<>(Kind.class);
+
     private boolean ownsCluster;
 
     Ownership() {}
@@ -80,7 +83,9 @@ public final class Ownership {
         for (var pattern : patterns) {
             CliException.rejectUsage(problemOf(pattern));
             for (var kind : Kind.values()) {
-                ownership.claimsOf(kind).add(new Claim(location, kind, pattern, List.of()));
+                if (isInPlainList(kind, pattern)) {
+                    ownership.claimsOf(kind).add(new Claim(location, kind, pattern, List.of()));
+                }
             }
         }
         ownership.ownsCluster = patterns.contains(ALL);
@@ -100,7 +105,11 @@ public final class Ownership {
         for (var kind : Kind.values()) {
             var globs = patterns(document, "ignores", kind).stream().map(Ownership::glob).toList();
             ignored.computeIfAbsent(kind, _ -> new ArrayList<>()).addAll(globs);
-            for (var pattern : patterns(document, "owns", kind)) {
+            var owned = patterns(document, "owns", kind);
+            if (owned.isEmpty() && !globs.isEmpty() && isDetached(document, kind)) {
+                detachedIgnores.putIfAbsent(kind, document.locationOf("ignores"));
+            }
+            for (var pattern : owned) {
                 pattern.location().reject(problemOf(pattern.text()));
                 add(new Claim(pattern.location(), kind, pattern.text(), globs));
             }
@@ -117,15 +126,27 @@ public final class Ownership {
                                 .anyMatch(each -> each.text().equals(ALL));
     }
 
+    /// Beside `owns`, a plain list also names kinds that are not owned, and users may be those of
+    /// another team.
+    private static boolean isDetached(Fields document, Kind kind) {
+        return !document.has("owns")
+                || (kind != Kind.USER && document.get("ignores") instanceof Value.Mapping);
+    }
+
     private static List<Value.Scalar> patterns(Fields document, String field, Kind kind) {
         if (!(document.get(field) instanceof Value.Mapping byKind)) {
-            // A team's prefix names no address, and must not overlap the owner of all addresses.
+
             return document.texts(field).stream()
-                    .filter(each -> kind != Kind.IP || each.text().equals(ALL))
+                    .filter(each -> isInPlainList(kind, each.text()))
                     .toList();
         }
         var names = Stream.of(Kind.values()).map(each -> each.field).toList();
         return Fields.of(byKind, "'" + field + "'", names).texts(kind.field);
+    }
+
+    /// A team's prefix names no address, and must not overlap the owner of all addresses.
+    private static boolean isInPlainList(Kind kind, String pattern) {
+        return kind != Kind.IP || pattern.equals(ALL);
     }
 
     private static Pattern glob(Value.Scalar pattern) {
@@ -180,6 +201,13 @@ public final class Ownership {
         if (!isDeclared()) {
             return;
         }
+        detachedIgnores.forEach((kind, location) -> {
+            if (ownsAny(kind)) {
+                throw location.invalid(
+                        "This 'ignores' would protect nothing from --prune, because it applies only to the 'owns' beside it. Move it to the 'owns' of the %s."
+                                .formatted(kind.field));
+            }
+        });
         for (var entry : entries) {
             var kind = entry.listing().kind();
             var owner = ownerOf(kind, entry.name());

@@ -1,6 +1,5 @@
 package io.moldau.cli.apply.file;
 
-import io.moldau.broker.quota.value.QuotaEntities;
 import io.moldau.metadata.QuotaEntity;
 import io.moldau.metadata.QuotaKey;
 import java.io.IOException;
@@ -10,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -145,16 +143,6 @@ public record Setup(
                     ? new QuotaOwner(Ownership.Kind.CLIENT_ID, spell(clientId))
                     : new QuotaOwner(Ownership.Kind.IP, spell(Objects.requireNonNull(entity.ip())));
         }
-    }
-
-    /// Returns why a file cannot have a quota of the entity.
-    public static Optional<String> quotaProblem(QuotaEntity entity) {
-        return Stream.of(entity.user(), entity.clientId(), entity.ip())
-                        .anyMatch(new QuotaEntity.Name(Ownership.ALL)::equals)
-                ? Optional.of(
-                        "A quota has no wildcard. Write %s for each client without a quota of its own."
-                                .formatted(DEFAULT_ENTITY))
-                : QuotaEntities.spellingProblem(entity);
     }
 
     public static String spell(QuotaEntity.Name name) {

@@ -58,8 +58,7 @@ final class SetupFiles {
             boolean isSchema =
                     isJson(file)
                             && (schemas.contains(identity)
-                                    || (!paths.contains(file)
-                                            && fieldOf(content.getFirst(), "$schema") != null));
+                                    || (!paths.contains(file) && isJsonSchema(content.getFirst())));
             if (!isSchema) {
                 content.stream()
                         .filter(each -> !(each instanceof Value.Null))
@@ -75,6 +74,12 @@ final class SetupFiles {
                                             .collect(Collectors.joining(", "))));
         }
         return documents;
+    }
+
+    /// A set-up can have `$schema` too, for an editor.
+    private static boolean isJsonSchema(Value document) {
+        return fieldOf(document, "$schema") != null
+                && SetupReader.SECTIONS.stream().allMatch(name -> fieldOf(document, name) == null);
     }
 
     private static @Nullable Value fieldOf(Value value, String name) {

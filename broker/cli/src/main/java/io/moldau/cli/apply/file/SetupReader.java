@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Collects the entries of all documents, and checks them against each other.
 @NullMarked
 final class SetupReader {
-    private static final List<String> SECTIONS =
+    static final List<String> SECTIONS =
             List.of("topics", "users", "quotas", "schemas", "groups", "cluster", "owns", "ignores");
 
     /// A field with this prefix only holds anchors.
@@ -64,7 +64,7 @@ final class SetupReader {
             return document;
         }
         var fields = new LinkedHashMap<>(mapping.fields());
-        fields.keySet().removeIf(name -> name.startsWith(EXTENSION));
+        fields.keySet().removeIf(name -> name.startsWith(EXTENSION) || name.equals("$schema"));
         return new Value.Mapping(mapping.location(), fields);
     }
 
@@ -138,7 +138,7 @@ final class SetupReader {
         var entity =
                 new QuotaEntity(
                         nameIn(fields, "user"), nameIn(fields, "clientId"), nameIn(fields, "ip"));
-        fields.location().reject(Setup.quotaProblem(entity));
+        fields.location().reject(QuotaEntities.spellingProblem(entity));
         addQuota(entity, fields, "config");
     }
 

@@ -62,7 +62,12 @@ final class SubjectEntries {
         if (versions.isEmpty() && !fields.has("config")) {
             throw fields.location().invalid("A schema needs a file, versions or a config.");
         }
-        return new Setup.Subject(fields.location(), name, versions, config(fields, "config"));
+        var config = config(fields, "config");
+        if (!versions.isEmpty() && config.containsKey("alias")) {
+            throw fields.location()
+                    .invalid("An alias has no versions of its own. List them under its target.");
+        }
+        return new Setup.Subject(fields.location(), name, versions, config);
     }
 
     /// The registry would ignore a misspelled setting.

@@ -66,7 +66,8 @@ public final class UserEntries {
     static Setup.User read(Fields fields, boolean readsPasswords) {
         var principal = principalOf(fields);
         var name = Setup.nameOf(principal);
-        boolean namesPassword = fields.has("passwordFile") || fields.has("passwordEnv");
+        boolean namesPassword =
+                fields.text("passwordFile") != null || fields.text("passwordEnv") != null;
         boolean hasPassword = fields.flag("hasPassword") || namesPassword;
         if (fields.has("passwordFile") && fields.has("passwordEnv")) {
             throw fields.location().invalid("A user has either passwordFile or passwordEnv.");
@@ -77,6 +78,11 @@ public final class UserEntries {
         }
         if (hasPassword) {
             fields.location().reject(NameSpelling.scramUserProblem(name));
+        }
+        if (fields.isBlank("acls")) {
+            throw fields.locationOf("acls")
+                    .invalid(
+                            "'acls' has no value. Write 'acls: []' to remove all ACLs of the user.");
         }
         var acls = new LinkedHashSet<AclBinding>();
         fields.list("acls").forEach(acl -> acls.addAll(bindings(acl, principal)));
@@ -115,6 +121,11 @@ public final class UserEntries {
             return location.parsing(() -> source.readNew(user, Map.of()));
         }
         var location = fields.locationOf("passwordEnv");
+        if (System.getenv(variable) == null && !variable.matches("[A-Z_][A-Z0-9_]*")) {
+            // It may be the password itself.
+            throw location.invalid(
+                    "No environment variable has the name in 'passwordEnv'. Write a variable's name, without $, and set it; or use --skip-passwords.");
+        }
         if (System.getenv(variable) == null) {
             throw location.invalid(
                     "The environment variable %s is not set. Set it, or use --skip-passwords."

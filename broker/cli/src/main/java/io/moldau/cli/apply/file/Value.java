@@ -11,7 +11,8 @@ import org.jspecify.annotations.NullMarked;
 sealed interface Value {
     Location location();
 
-    record Null(Location location) implements Value {}
+    /// @param isBlank whether nothing was written, as opposed to `null`
+    record Null(Location location, boolean isBlank) implements Value {}
 
     record Scalar(Location location, String text, boolean isQuoted) implements Value {}
 

@@ -128,7 +128,7 @@ final class YamlDocuments {
         }
         var scalar = (ScalarNode) node;
         return scalar.isPlain() && NULLS.contains(scalar.getValue())
-                ? new Value.Null(location)
+                ? new Value.Null(location, scalar.getValue().isEmpty())
                 : new Value.Scalar(location, scalar.getValue(), !scalar.isPlain());
     }
 

@@ -154,6 +154,14 @@ class SetupTest {
                     users:|- name: a|  password: secret                      => line 3: A password must not be in these files
                     users:|- name: a|  passwordEnv: MOLDAU_UNSET             => line 3: The environment variable MOLDAU_UNSET is not set
                     users:|- name: a|  acls: [{topic: t, operations: Read, deny: no}] => line 3: 'deny' must be true or false
+                    users:|- name: a|  acls: [{topic: t, operations: Read, deny}] => line 3: The entry needs a value for 'deny'
+                    users:|- name: a|  acls: [{topic: t, operations: Read, host: }] => line 3: The entry needs a value for 'host'
+                    users:|- name: a|  passwordFile:                         => line 3: The entry needs a value for 'passwordFile'
+                    users:|- name: a|  acls:                                 => line 3: 'acls' has no value. Write 'acls: []'
+                    owns: a*|topics: []|---|ignores: {topics: [a-log]}       => line 4: This 'ignores' would protect nothing
+                    owns: a*|users: []|---|ignores: a-ci                     => line 4: This 'ignores' would protect nothing
+                    owns: {users: a*}|ignores: {topics: a-log}|---|owns: {topics: a*} => line 2: This 'ignores' would protect nothing
+                    users:|- name: a|  passwordEnv: hunter2!                 => line 3: No environment variable has the name in 'passwordEnv'
                     quotas:|- {user: a, config: {producer_rate: 1}}          => line 2: There is no quota producer_rate
                     quotas:|- {user: '*', config: {}}                        => line 2: A quota has no wildcard
                     quotas:|- {user: , clientId: a, config: {}}              => line 2: The entry needs a value for 'user'
@@ -226,5 +234,13 @@ class SetupTest {
                 .get()
                 .asString()
                 .contains("write 'groups: []'");
+    }
+
+    @Test
+    void aSetUpWithADollarSchemaIsNotSkippedAsASchema() throws IOException {
+        write("a.yaml", "owns: o*\n" + ORDERS);
+        write("b.json", "{\"$schema\": \"setup.json\", \"topics\": [{\"name\": \"offers\"}]}");
+
+        assertThat(read().topics()).containsOnlyKeys("orders", "offers");
     }
 }

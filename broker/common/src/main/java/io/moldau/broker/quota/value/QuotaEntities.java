@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,12 @@ public final class QuotaEntities {
 
     /// Returns why a quota of this entity would match no client, or empty.
     public static Optional<String> spellingProblem(QuotaEntity entity) {
+        if (Stream.of(entity.user(), entity.clientId(), entity.ip())
+                .anyMatch(new Name("*")::equals)) {
+            return Optional.of(
+                    "A quota has no wildcard. Use %s, which applies to each client without a quota of its own."
+                            .formatted(Name.DEFAULT));
+        }
         return named(entity.user())
                 .flatMap(NameSpelling::userProblem)
                 .or(() ->
