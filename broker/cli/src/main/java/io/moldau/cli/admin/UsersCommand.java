@@ -113,14 +113,19 @@ public final class UsersCommand extends CommandGroup {
         @Override
         protected void run(Admin admin) throws Exception {
             CliException.rejectUsage(NameSpelling.scramUserProblem(name));
+            requireNew(admin);
+            var secret = password.read(name);
+            requireNew(admin); // A prompt can stay open for long.
+            upsertCredentials(name, secret, ALL_MECHANISMS, admin);
+            printStatus("Added %s.".formatted(name));
+        }
+
+        private void requireNew(Admin admin) throws Exception {
             if (!mechanisms(name, admin).isEmpty()) {
                 throw CliException.failure(
                         "User %s already exists; change the password with: moldau users password %s"
                                 .formatted(name, ShellWords.quote(name)));
             }
-
-            upsertCredentials(name, password.read(name), ALL_MECHANISMS, admin);
-            printStatus("Added %s.".formatted(name));
         }
     }
 
@@ -136,12 +141,19 @@ public final class UsersCommand extends CommandGroup {
 
         @Override
         protected void run(Admin admin) throws Exception {
+            var _ = existingMechanisms(admin);
+            var secret = password.read(name);
+            // A prompt can stay open for long, and the request would add a removed user again.
+            upsertCredentials(name, secret, existingMechanisms(admin), admin);
+            printStatus("Changed the password of %s.".formatted(name));
+        }
+
+        private List<ScramMechanism> existingMechanisms(Admin admin) throws Exception {
             var mechanisms = mechanisms(name, admin);
             if (mechanisms.isEmpty()) {
                 throw unknownUser(name);
             }
-            upsertCredentials(name, password.read(name), mechanisms, admin);
-            printStatus("Changed the password of %s.".formatted(name));
+            return mechanisms;
         }
     }
 

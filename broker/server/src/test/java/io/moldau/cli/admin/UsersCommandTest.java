@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,38 @@ class UsersCommandTest {
         assertThat(run("users add zoë --password-file " + password).text())
                 .contains("could not log in, because SCRAM accepts only ASCII")
                 .doesNotContain("Added");
+    }
+
+    @Test
+    void aNewPasswordDoesNotAddAUserThatWasRemovedWhileTheCommandWaitedForIt() throws Exception {
+        run("users add edu --password-file " + password);
+
+        var result = runWaitingForThePassword("users password edu", "users remove edu");
+
+        assertThat(result.text()).contains("There is no user edu.");
+        assertThat(run("users list").text()).doesNotContain("edu");
+    }
+
+    @Test
+    void addingDoesNotReplaceAUserThatWasAddedWhileTheCommandWaitedForThePassword()
+            throws Exception {
+        var result =
+                runWaitingForThePassword(
+                        "users add edu", "users add edu --password-file " + password);
+
+        assertThat(result.text()).contains("User edu already exists");
+    }
+
+    private Result runWaitingForThePassword(String line, String meanwhile) throws Exception {
+        var pipe = directory.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+        var waiting = CompletableFuture.supplyAsync(() -> run(line + " --password-file " + pipe));
+        // A pipe opens only when it has a reader.
+        try (var writer = Files.newBufferedWriter(pipe)) {
+            assertThat(run(meanwhile).status()).isZero();
+            writer.write("second secret\n");
+        }
+        return waiting.get();
     }
 
     @Test
