@@ -164,12 +164,17 @@ function cutOffTables() {
     .evaluateAll((all) => all.filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.ariaLabel));
 }
 
+/** Waits until each part of the screen has its data. */
+export async function isLoaded() {
+  await page.waitForFunction(() => !document.querySelector(".placeholder, [aria-busy=true]"));
+}
+
 /**
  * Saves screenshots of the current state, and checks its layout, text and accessibility.
  * @param {string} name
  */
 export async function inspect(name) {
-  await page.waitForFunction(() => !document.querySelector(".placeholder, [aria-busy=true]"));
+  await isLoaded();
   for (const [index, [width, height, colorScheme]] of VARIANTS.entries()) {
     await page.setViewportSize({ width, height });
     await page.emulateMedia({ colorScheme });

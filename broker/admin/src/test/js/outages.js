@@ -8,6 +8,7 @@ import {
   fill,
   follow,
   inspect,
+  isLoaded,
   logIn,
   open,
   page,
@@ -121,6 +122,7 @@ step("a deleted topic's page names the trash and restores the topic", async () =
 step("a node that hangs is not called healthy", async () => {
   await open("overview");
   await isHealthy();
+  await isLoaded();
   console.log("pause 1");
   await isStale("This node is not responding");
   await shows("The cluster's health is unknown.");
