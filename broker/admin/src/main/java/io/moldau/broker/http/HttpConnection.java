@@ -271,6 +271,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                     discardUntilEnd();
                 } else if (!decoded.isEmpty()) {
                     onDecoded(decoded.remove());
+                } else if (input.hasBytes() && state == State.READING_BODY) {
+                    decodeBody(requireNonNull(request), request.wantedBytes);
                 } else if (input.hasBytes()) {
                     decode(input.take());
                 } else if (state == State.READING_BODY || state == State.READING_STREAM) {
@@ -300,6 +302,18 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         discardedBytes += input.discard();
         if (input.isEnded() || discardedBytes > HttpLimits.DISCARDED_BYTES_MAX) {
             close();
+        }
+    }
+
+    /// A body of a fixed length has no lines to count and no further requests, so the decoder gets
+    /// it in large pieces. All decoded content must have been received.
+    private void decodeBody(Request current, int wantedBytes) {
+        long length = HttpUtil.getContentLength(current.head, 0L);
+        int bytes = (int) Math.min(length, wantedBytes) - current.received.size();
+        if (bytes > 0) {
+            channel.pipeline().context(input).fireChannelRead(input.take(bytes));
+        } else {
+            decode(input.take());
         }
     }
 
@@ -397,7 +411,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 && current.received.size() < FIRST_BODY_BYTES
                 && (!decoded.isEmpty() || input.hasBytes())) {
             if (decoded.isEmpty()) {
-                decode(input.take());
+                decodeBody(current, FIRST_BODY_BYTES);
             } else {
                 var content = (HttpContent) decoded.remove();
                 current.received.writeBytes(ByteBufUtil.getBytes(content.content()));

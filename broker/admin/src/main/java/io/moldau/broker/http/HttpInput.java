@@ -36,8 +36,12 @@ final class HttpInput extends ChannelInboundHandlerAdapter {
 
     /// Removes the next few bytes, which the caller must release. Requires [#hasBytes].
     ByteBuf take() {
+        return take(SLICE_BYTES);
+    }
+
+    ByteBuf take(int bytesMax) {
         var first = buffers.element();
-        var slice = first.readRetainedSlice(Math.min(SLICE_BYTES, first.readableBytes()));
+        var slice = first.readRetainedSlice(Math.min(bytesMax, first.readableBytes()));
         if (!first.isReadable()) {
             buffers.remove().release();
         }
