@@ -50,16 +50,16 @@ public final class HttpProduceBenchmark implements Callable<Integer> {
             names = "--warmup",
             paramLabel = "SECONDS",
             description = "The time of the rounds that do not count.")
-    private int warmupSeconds = 45;
+    private int warmupSeconds = 30;
 
     @Option(
             names = "--duration",
             paramLabel = "SECONDS",
             description = "The time of the other rounds.")
-    private int durationSeconds = 35;
+    private int durationSeconds = 55;
 
     @Option(names = "--requests", paramLabel = "N", description = "The HTTP requests of a round.")
-    private int requests = 5_000;
+    private int requests = 20_000;
 
     @Option(names = "--batch", paramLabel = "N", description = "The records of an HTTP request.")
     private int batchRecords = 100;
