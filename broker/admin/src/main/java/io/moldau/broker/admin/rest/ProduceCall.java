@@ -1,7 +1,6 @@
 package io.moldau.broker.admin.rest;
 
 import io.moldau.broker.admin.cluster.ApiCall;
-import io.moldau.broker.admin.records.BatchProducer;
 import io.moldau.broker.admin.records.OutgoingRecord;
 import io.moldau.broker.admin.records.SchemaSelection;
 import io.moldau.broker.admin.records.SchemaSelector;
