@@ -25,7 +25,9 @@ final class CommandList {
                                     "schemas",
                                     "groups",
                                     "transactions")),
-                    new Group("Settings and access", List.of("configs", "users", "acls", "apply")),
+                    new Group(
+                            "Settings and access",
+                            List.of("configs", "users", "acls", "quotas", "apply")),
                     new Group(
                             "Operate a cluster",
                             List.of("cluster", "nodes", "balance", "partitions")),
