@@ -72,7 +72,7 @@ class GroupLagTest {
     }
 
     @Test
-    void isKnownBeforeTheFirstCommit() throws Exception {
+    void isUnknownBeforeTheFirstCommit() throws Exception {
         // given
         node.commands().output("topics", "create", "assigned", "-p", "1");
         try (var consumer =
@@ -89,7 +89,7 @@ class GroupLagTest {
                     node.commands().output("groups", "describe", "of-assigned", "--format", "json");
 
             // then
-            assertThat(json).contains("\"currentOffset\":null").contains("\"lag\":0");
+            assertThat(json).contains("\"currentOffset\":null").contains("\"lag\":null");
         }
     }
 
