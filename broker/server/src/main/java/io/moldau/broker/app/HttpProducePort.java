@@ -1,5 +1,6 @@
 package io.moldau.broker.app;
 
+import io.moldau.broker.admin.rest.RestLimits;
 import io.moldau.broker.admin.rest.RestServer;
 import io.moldau.broker.admin.rest.RestStats;
 import io.moldau.broker.config.HttpEndpoint;
@@ -45,7 +46,7 @@ final class HttpProducePort implements Subsystem {
                         network.server()::connectionsMaxOf,
                         node.clock(),
                         node.config().getInt(HttpProduceSettings.MAX_BODY_BYTES));
-        var url = port.open(server, RestServer.LIMITS, memory);
+        var url = port.open(server, RestLimits.HTTP, memory);
         node.components().<AutoCloseable>add(() -> drain(server, port));
         return url;
     }

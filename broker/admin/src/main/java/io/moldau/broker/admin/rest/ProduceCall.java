@@ -44,7 +44,7 @@ final class ProduceCall {
 
     private final ApiCall call;
     private final String topic;
-    private final RestServer.Backend backend;
+    private final RestBackend backend;
     private final ExchangeMemory memory;
     private final long deadlineMs;
     private final long nowMs;
@@ -57,7 +57,7 @@ final class ProduceCall {
     private long reservedEncodedBytes;
 
     /// Must be created when the body has arrived.
-    ProduceCall(ApiCall call, String topic, RestServer.Backend backend, int bodyBytes) {
+    ProduceCall(ApiCall call, String topic, RestBackend backend, int bodyBytes) {
         this.call = call;
         this.topic = topic;
         this.backend = backend;

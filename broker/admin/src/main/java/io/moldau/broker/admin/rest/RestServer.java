@@ -3,7 +3,6 @@ package io.moldau.broker.admin.rest;
 import static java.util.stream.Collectors.joining;
 
 import io.moldau.broker.acl.Resource;
-import io.moldau.broker.admin.RequestHead;
 import io.moldau.broker.admin.ServiceLogin;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.cluster.Caller;
@@ -12,14 +11,12 @@ import io.moldau.broker.admin.records.RecordCodecs;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.http.HttpBody;
 import io.moldau.broker.http.HttpExchange;
-import io.moldau.broker.http.HttpLimits;
 import io.moldau.broker.http.HttpReply;
 import io.moldau.broker.http.HttpService;
 import io.moldau.broker.http.HttpStream;
 import io.moldau.env.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToIntFunction;
@@ -30,29 +27,11 @@ import org.jspecify.annotations.NullMarked;
 /// Authenticates, routes and authorizes the requests of the port. The body is read only after that.
 @NullMarked
 public final class RestServer implements HttpService {
-    public static final HttpLimits LIMITS =
-            new HttpLimits(
-                    /* connectionsMax= */ 2_000,
-                    /* headBytesMax= */ 2 * RequestHead.HEADER_BYTES_MAX,
-                    /* idle= */ Duration.ofSeconds(90),
-                    /* head= */ Duration.ofSeconds(10),
-                    /* piece= */ Duration.ofSeconds(10),
-                    /* message= */ Duration.ofMinutes(2),
-                    /* handler= */ Duration.ofSeconds(60));
-
     private static final Map<String, String> V2_HEADERS = headers("application/vnd.kafka.v2+json");
     private static final Map<String, String> JSON_HEADERS = headers("application/json");
 
-    /// What the requests of a node share.
-    record Backend(
-            BatchProducer producer,
-            ThrottledUsers throttled,
-            RecordCodecs codecs,
-            Clock clock,
-            int bodyBytesMax) {}
-
     private final ServiceLogin login;
-    private final Backend backend;
+    private final RestBackend backend;
     private final RestStats stats;
     private final ToIntFunction<InetAddress> connectionLimits;
 
@@ -67,7 +46,7 @@ public final class RestServer implements HttpService {
             int bodyBytesMax) {
         this.login = login;
         this.backend =
-                new Backend(
+                new RestBackend(
                         new BatchProducer(clock),
                         new ThrottledUsers(clock),
                         codecs,

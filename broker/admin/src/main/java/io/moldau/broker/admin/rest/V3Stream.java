@@ -34,7 +34,7 @@ final class V3Stream {
     V3Stream(
             HttpStream stream,
             ExchangeMemory memory,
-            RestServer.Backend backend,
+            RestBackend backend,
             Runnable requireRunning) {
         this.stream = stream;
         this.memory = memory;
@@ -100,7 +100,7 @@ final class V3Stream {
     }
 
     private void checkTimes(long pauseMs, long recordMs) {
-        var limits = RestServer.LIMITS;
+        var limits = RestLimits.HTTP;
         if (pauseMs > limits.idle().toMillis()) {
             throw new RestException(
                     RestException.TIMED_OUT,
