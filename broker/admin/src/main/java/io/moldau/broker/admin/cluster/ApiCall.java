@@ -81,6 +81,13 @@ public final class ApiCall implements NameFilter {
         return image;
     }
 
+    /// Whether the caller was a stored user at the start of the call, and is none now. The client
+    /// decides how long its body takes, and a read can wait for a permit or a quota.
+    public boolean isUserRemoved() {
+        var name = caller.principal().getName();
+        return image.user(name) != null && cluster.image().user(name) == null;
+    }
+
     /// Throws unless the user may perform the operation.
     ///
     /// @param key the corresponding Kafka request

@@ -239,18 +239,16 @@ public final class ApiDispatcher implements HttpApi {
             addClusterId(exchange);
             return json(route.response(), login.session());
         }
-        var users = cluster.image().users();
+        var imageAtLogin = cluster.image();
         var caller = authenticator.authenticate(peer, isChange(route));
         if (route.equals(ApiRoutes.LOGOUT)) {
             exchange.responseHeaders().set("Set-Cookie", authenticator.logout(peer));
             return json(route.response(), new Empty());
         }
-        boolean isStoredUser = users.containsKey(caller.principal().getName());
+        var admitted = new ApiCall(caller, cluster, imageAtLogin);
         exchange.memory().setClient(caller.clientName());
         var request = bind(match, exchange, BODY_BYTES_MAX);
-        if (isStoredUser) {
-            rejectIfRemoved(caller);
-        }
+        rejectIfRemoved(admitted);
         if (isChange(route)) {
             recentChanges.add(caller, peer.header(ApiRoutes.REQUEST_ID_HEADER));
         } else if (!quorumContact.confirm()) {
@@ -263,8 +261,8 @@ public final class ApiDispatcher implements HttpApi {
         // The body may have taken long, so the image is read now.
         var call = new ApiCall(caller, cluster, cluster.image(), exchange.memory());
         var response = handleAs(call, route, exchange.target(), request);
-        if (isStoredUser && !isChange(route)) {
-            rejectIfRemoved(caller);
+        if (!isChange(route)) {
+            rejectIfRemoved(admitted);
         }
         addClusterId(exchange);
         return response;
@@ -277,9 +275,8 @@ public final class ApiDispatcher implements HttpApi {
                         URLEncoder.encode(cluster.image().clusterId(), UTF_8));
     }
 
-    /// The client decides how long its body takes, and a read can wait for a permit or a quota.
-    private void rejectIfRemoved(Caller caller) {
-        if (cluster.image().user(caller.principal().getName()) == null) {
+    private static void rejectIfRemoved(ApiCall admitted) {
+        if (admitted.isUserRemoved()) {
             throw new ApiException(
                     403,
                     ApiError.AUTHENTICATION_REQUIRED,

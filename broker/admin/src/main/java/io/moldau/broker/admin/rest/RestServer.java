@@ -231,8 +231,7 @@ public final class RestServer implements HttpService {
     /// The client decides how long its body takes. The leaders check the ACLs again.
     private void checkAfterRead(ApiCall call) {
         requireRunning();
-        var user = call.caller().principal().getName();
-        if (call.image().user(user) != null && call.cluster().image().user(user) == null) {
+        if (call.isUserRemoved()) {
             throw new RestException(
                     RestException.NOT_AUTHORIZED,
                     "The user was removed while its request was running.");
@@ -246,24 +245,23 @@ public final class RestServer implements HttpService {
             throws IOException {
         admit(exchange, first, topic);
         var groups = new V3Stream(stream, exchange.memory(), backend, this::requireRunning);
-        var response = produceGroup(first, topic, groups.nextGroup());
+        var response = produceGroup(first, first, topic, groups.nextGroup());
         while (response.failure() == null && !groups.hasEnded()) {
             stream.write(reply(response, JSON_HEADERS));
             response = RestResponse.EMPTY; // Frees the records.
             var group = groups.nextGroup();
             if (group.length > 0) {
-                checkAfterRead(first);
                 authenticateAgain(exchange);
                 var call = callOf(first.caller(), exchange);
                 admit(exchange, call, topic);
-                response = produceGroup(call, topic, group);
+                response = produceGroup(first, call, topic, group);
             }
         }
         return response;
     }
 
-    private RestResponse produceGroup(ApiCall call, String topic, byte[] group) {
-        checkAfterRead(call);
+    private RestResponse produceGroup(ApiCall first, ApiCall call, String topic, byte[] group) {
+        checkAfterRead(first);
         return new V3Produce(new ProduceCall(call, topic, backend, group.length))
                 .respondToRecords(group);
     }
