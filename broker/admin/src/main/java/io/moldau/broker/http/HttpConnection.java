@@ -17,7 +17,6 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -29,21 +28,16 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Queue;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.NullMarked;
@@ -55,19 +49,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// The socket is read only in the states that need input. So a client that disconnects keeps
 /// counting against the limit of connections while its request is handled, and cannot start any
-/// number of handlers. Runs on the event loop, except for [#handle] and the methods that it calls.
+/// number of handlers. Runs on the event loop; a [RequestTask] runs each handler.
 @NullMarked
 final class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnection.class);
 
     /// The decoder limits the bytes of headers and trailers, but not their number.
     private static final int UNDECODED_LINES_MAX = 2 * HttpLimits.HEADERS_MAX;
-
-    /// The start of a body, which is read before memory is reserved. Most bodies end there.
-    private static final int FIRST_BODY_BYTES = HttpMemory.UNCOUNTED_BYTES;
-
-    /// For a body or a response whose memory another client waits for.
-    private static final long CONTENDED_TRANSFER_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private enum State {
         IDLE,
@@ -86,116 +74,106 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         CLOSED
     }
 
-    /// A request and the progress of its body.
-    private static final class Request {
-        final HttpRequest head;
-        final ExchangeMemory memory;
-        ByteArrayOutputStream received = new ByteArrayOutputStream();
+    private final class Steps implements RequestSteps {
+        private final PendingRequest current;
 
-        /// The transfer that the handler waits for.
-        CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
-
-        int wantedBytes;
-        int pieceBytes;
-        boolean isComplete;
-
-        /// Whether an [HttpStream] has sent the head of the response.
-        boolean isStreaming;
-
-        /// Confined to the handler's thread, as are the next two.
-        long transferStartNanos;
-
-        boolean hasResponse;
-        boolean isAbandoned;
-
-        Request(HttpRequest head, ExchangeMemory memory) {
-            this.head = head;
-            this.memory = memory;
-        }
-    }
-
-    private final class Stream implements HttpStream {
-        private final Request current;
-        private final HttpHeaders responseHeaders;
-
-        /// Whether the request has held memory since before the previous read.
-        private boolean holdsMemory;
-
-        Stream(Request current, HttpHeaders responseHeaders) {
+        Steps(PendingRequest current) {
             this.current = current;
-            this.responseHeaders = responseHeaders;
         }
 
         @Override
-        public byte @Nullable [] read(Duration timeout) throws IOException {
-            if (current.isComplete) {
-                return null;
-            }
-            if (!holdsMemory) {
-                current.transferStartNanos = System.nanoTime();
-            }
-            holdsMemory = current.memory.isCounted();
-            awaitStep(
-                    current,
+        public Future<?> readBody(int bytes) {
+            return start(
+                    State.HANDLING,
+                    () -> {
+                        current.wantedBytes = bytes;
+                        toNextPiece(State.READING_BODY);
+                        advance();
+                    });
+        }
+
+        @Override
+        public Future<?> readStream(Duration timeout) {
+            return start(
                     State.HANDLING,
                     () -> {
                         enter(State.READING_STREAM, timeout);
                         advance();
                     });
-            var bytes = current.received.toByteArray();
-            current.received = new ByteArrayOutputStream(0);
-            return bytes;
         }
 
         @Override
-        public void write(HttpReply part) throws IOException {
-            var head = current.isStreaming ? null : ResponseHead.ofChunked(part, responseHeaders);
-            holdsMemory = false;
-            current.transferStartNanos = System.nanoTime();
-            var out =
-                    new PieceOutput((piece, _) ->
-                            awaitStep(current, State.HANDLING, () -> sendLines(head, piece)));
-            part.body().writeTo(out);
-            out.end();
+        public Future<?> respond(HttpResponse head, ByteBuffer body) {
+            return start(
+                    State.HANDLING,
+                    () -> send(withConnectionHeaders(current, head), body, () -> onSent(current)));
         }
 
-        /// Some clients parse each chunk by itself.
-        private void sendLines(@Nullable HttpResponse head, ByteBuffer piece) {
-            if (!current.isStreaming) {
-                current.isStreaming = true;
-                sendHead(withConnectionHeaders(current, requireNonNull(head)));
-            }
-            enter(State.RESPONDING, limits.piece());
-            var written = channel.newSucceededFuture();
-            for (var rest = Unpooled.wrappedBuffer(piece); rest.isReadable(); ) {
-                int before = rest.bytesBefore((byte) '\n');
-                int length = before < 0 ? rest.readableBytes() : before + 1;
-                written = channel.write(new DefaultHttpContent(rest.readRetainedSlice(length)));
-            }
-            channel.flush();
-            var _ =
-                    written.addListener(result -> {
-                        if (result.isSuccess()) {
-                            toHandling(current);
-                        } else {
-                            close();
-                        }
-                    });
-        }
-
-        void end(HttpReply last) throws IOException {
-            write(last);
-            whileHandling(
-                    current,
+        @Override
+        public Future<?> respondInPieces(
+                @Nullable HttpResponse head, ByteBuffer piece, boolean isLast) {
+            return start(
+                    head == null ? State.RESPONDING : State.HANDLING,
                     () -> {
-                        if (last.status() >= 400) {
-                            toClosing();
-                            advance();
-                        } else {
-                            messageDeadlineNanos = System.nanoTime() + limits.message().toNanos();
-                            sendPiece(ByteBuffer.allocate(0), true, () -> onSent(current));
+                        if (head != null) {
+                            sendHead(withConnectionHeaders(current, head));
                         }
+                        sendPiece(
+                                piece,
+                                isLast,
+                                isLast ? () -> onSent(current) : () -> current.step.complete(null));
                     });
+        }
+
+        @Override
+        public Future<?> writeStream(@Nullable HttpResponse head, ByteBuffer piece) {
+            return start(State.HANDLING, () -> sendLines(current, head, piece));
+        }
+
+        @Override
+        public void endStream(boolean hasFailed) {
+            var _ =
+                    start(
+                            State.HANDLING,
+                            () -> {
+                                if (hasFailed) {
+                                    toClosing();
+                                    advance();
+                                } else {
+                                    messageDeadlineNanos =
+                                            System.nanoTime() + limits.message().toNanos();
+                                    sendPiece(ByteBuffer.allocate(0), true, () -> onSent(current));
+                                }
+                            });
+        }
+
+        @Override
+        public void reject(Rejection rejection) {
+            var _ = start(State.HANDLING, () -> HttpConnection.this.reject(rejection));
+        }
+
+        @Override
+        public void close() {
+            var _ = channel.close();
+        }
+
+        /// Runs `action` on the event loop, unless the request has timed out or has no connection.
+        private Future<?> start(State expected, Runnable action) {
+            var step = new CompletableFuture<Void>();
+            try {
+                channel.eventLoop()
+                        .execute(() -> {
+                            if (current.equals(request) && state == expected) {
+                                current.step = step;
+                                action.run();
+                            } else {
+                                step.cancel(false);
+                            }
+                        });
+            } catch (RejectedExecutionException _) {
+                step.cancel(false); // The server is closed.
+            }
+            return step;
         }
     }
 
@@ -210,7 +188,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final HttpInput input = new HttpInput(this::advance);
     private final Queue<HttpObject> decoded = new ArrayDeque<>();
     private State state = State.IDLE;
-    private @Nullable Request request;
+    private @Nullable PendingRequest request;
     private @Nullable Future<?> timer;
     private long messageDeadlineNanos;
     private int undecodedLines;
@@ -307,7 +285,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     /// A body of a fixed length has no lines to count and no further requests, so the decoder gets
     /// it in large pieces. All decoded content must have been received.
-    private void decodeBody(Request current, int wantedBytes) {
+    private void decodeBody(PendingRequest current, int wantedBytes) {
         long length = HttpUtil.getContentLength(current.head, 0L);
         int bytes = (int) Math.min(length, wantedBytes) - current.received.size();
         if (bytes > 0) {
@@ -363,7 +341,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void onHead(HttpRequest head) {
-        var current = new Request(head, memory.forRequest(client));
+        var current = new PendingRequest(head, memory.forRequest(client));
         request = current;
         discardedBytes = 0;
         var rejection = RequestFraming.check(head);
@@ -380,9 +358,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var tls = channel.pipeline().get(SslHandler.class);
         var responseHeaders = new DefaultHttpHeaders();
         boolean isChunked = HttpUtil.isTransferEncodingChunked(head);
+        var task = new RequestTask(current, new Steps(current), service, isTrusted);
         var stream =
                 isChunked && head.protocolVersion().equals(HttpVersion.HTTP_1_1)
-                        ? new Stream(current, responseHeaders)
+                        ? task.openStream(responseHeaders)
                         : null;
         var exchange =
                 new HttpExchange(
@@ -390,7 +369,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         head.method().name(),
                         RequestTarget.resolve(head),
                         head.headers(),
-                        bytesMax -> awaitBody(current, bytesMax),
+                        task::awaitBody,
                         stream,
                         responseHeaders,
                         current.memory,
@@ -401,17 +380,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (!isChunked) {
             receiveBuffered(current);
         }
-        handlers.execute(() -> handle(current, exchange));
+        handlers.execute(() -> task.handle(exchange));
     }
 
     /// Takes the start of a body that has arrived with its head, so that the handler need not wait
     /// for the event loop. A body of a fixed length cannot be malformed.
-    private void receiveBuffered(Request current) {
+    private void receiveBuffered(PendingRequest current) {
         while (!current.isComplete
-                && current.received.size() < FIRST_BODY_BYTES
+                && current.received.size() < PendingRequest.FIRST_BODY_BYTES
                 && (!decoded.isEmpty() || input.hasBytes())) {
             if (decoded.isEmpty()) {
-                decodeBody(current, FIRST_BODY_BYTES);
+                decodeBody(current, PendingRequest.FIRST_BODY_BYTES);
             } else {
                 var content = (HttpContent) decoded.remove();
                 current.received.writeBytes(ByteBufUtil.getBytes(content.content()));
@@ -422,171 +401,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         current.pieceBytes = current.received.size();
     }
 
-    @SuppressWarnings("CatchingUnchecked") // Reported to the client.
-    private void handle(Request current, HttpExchange exchange) {
-        try {
-            var tls = exchange.tls();
-            if (tls != null && !isTrusted.test(tls)) {
-                whileHandling(current, this::close); // The next handshake tells the client why.
-                return;
-            }
-            var reply = replyTo(current, exchange);
-            current.memory.onHandled();
-            if (current.isStreaming && exchange.stream() instanceof Stream stream) {
-                stream.end(reply);
-            } else {
-                transfer(current, ResponseHead.of(reply, exchange.responseHeaders()), reply.body());
-            }
-        } catch (IOException | RuntimeException | Error failure) {
-            if (!current.isAbandoned) {
-                LOGGER.atError().setCause(failure).log("HTTP request failed");
-                var rejection = new Rejection(500, "The request failed. See the node's log.");
-                whileHandling(current, () -> reject(rejection));
-            }
-            if (current.hasResponse) {
-                var _ = channel.close();
-            }
-        } finally {
-            current.memory.close();
-        }
-    }
-
-    private HttpReply replyTo(Request current, HttpExchange exchange) throws IOException {
-        try {
-            return service.respond(exchange);
-        } catch (MemoryShortageException _) {
-            exchange.responseHeaders().set("Retry-After", "1");
-            return service.error(current.head.uri(), 429, MemoryShortageException.MESSAGE);
-        }
-    }
-
-    private byte[] awaitBody(Request current, int bytesMax) throws IOException {
-        receive(current, Math.min(bytesMax, FIRST_BODY_BYTES));
-        long length =
-                current.isComplete
-                        ? current.received.size()
-                        : HttpUtil.getContentLength(current.head, (long) bytesMax);
-        current.memory.awaitBody(Math.min(length, bytesMax));
-        receive(current, bytesMax);
-        var body = current.received.toByteArray();
-        current.received = new ByteArrayOutputStream(0);
-        current.memory.onBodyRead(body.length);
-        return body.length > bytesMax ? Arrays.copyOf(body, bytesMax) : body;
-    }
-
-    private void receive(Request current, int bytes) throws IOException {
-        if (current.isComplete || current.received.size() >= bytes) {
-            return;
-        }
-        current.transferStartNanos = System.nanoTime();
-        awaitStep(
-                current,
-                State.HANDLING,
-                () -> {
-                    current.wantedBytes = bytes;
-                    toNextPiece(State.READING_BODY);
-                    advance();
-                });
-    }
-
-    /// Waits for the client if the response is counted, or is encoded while it is sent.
-    private void transfer(Request current, HttpResponse head, HttpBody body) throws IOException {
-        var bytes = bytesOf(body);
-        if (bytes != null && !current.memory.isCounted()) {
-            whileHandling(current, () -> respond(current, head, bytes));
-            return;
-        }
-        current.transferStartNanos = System.nanoTime();
-        if (bytes != null) {
-            awaitStep(current, State.HANDLING, () -> respond(current, head, bytes));
-            return;
-        }
-        if (current.head.method().equals(HttpMethod.HEAD)) {
-            whileHandling(current, () -> respond(current, head, ByteBuffer.allocate(0)));
-            return;
-        }
-        var out = new PieceOutput((piece, isLast) -> awaitPiece(current, head, piece, isLast));
-        body.writeTo(out);
-        out.end();
-    }
-
-    private static @Nullable ByteBuffer bytesOf(HttpBody body) {
-        return body instanceof HttpBody.Bytes(var bytes) ? bytes : null;
-    }
-
-    private void awaitPiece(Request current, HttpResponse head, ByteBuffer piece, boolean isLast)
-            throws IOException {
-        boolean isFirst = !current.hasResponse;
-        awaitStep(
-                current,
-                isFirst ? State.HANDLING : State.RESPONDING,
-                () -> {
-                    if (isFirst) {
-                        sendHead(withConnectionHeaders(current, head));
-                    }
-                    sendPiece(
-                            piece,
-                            isLast,
-                            isLast ? () -> onSent(current) : () -> current.step.complete(null));
-                });
-        current.hasResponse = true;
-    }
-
-    /// Runs `start` on the event loop, and waits until that completes [Request#step].
-    ///
-    /// @throws IOException if the request has timed out or has no connection
-    private void awaitStep(Request current, State expected, Runnable start) throws IOException {
-        var step = new CompletableFuture<Void>();
-        try {
-            channel.eventLoop()
-                    .execute(() -> {
-                        if (current.equals(request) && state == expected) {
-                            current.step = step;
-                            start.run();
-                        } else {
-                            step.cancel(false);
-                        }
-                    });
-            do {
-                if (System.nanoTime() - current.transferStartNanos > CONTENDED_TRANSFER_NANOS_MAX
-                        && current.memory.delaysOthers()) {
-                    var _ = channel.close();
-                }
-            } while (!completesWithinASecond(step));
-        } catch (RejectedExecutionException | CancellationException | ExecutionException e) {
-            current.isAbandoned = true;
-            throw new IOException("the request has ended", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException(e);
-        }
-    }
-
-    private static boolean completesWithinASecond(Future<?> step)
-            throws InterruptedException, ExecutionException {
-        try {
-            var _ = step.get(1, TimeUnit.SECONDS);
-            return true;
-        } catch (TimeoutException _) {
-            return false;
-        }
-    }
-
-    /// Runs `action` on the event loop, unless the request has timed out or has no connection.
-    private void whileHandling(Request current, Runnable action) {
-        try {
-            channel.eventLoop()
-                    .execute(() -> {
-                        if (current.equals(request) && state == State.HANDLING) {
-                            action.run();
-                        }
-                    });
-        } catch (RejectedExecutionException _) {
-            // The server is closed.
-        }
-    }
-
-    private void onContent(Request current, HttpContent content) {
+    private void onContent(PendingRequest current, HttpContent content) {
         if (content.decoderResult().isFailure()) {
             reject(RequestFraming.BAD_BODY);
             return;
@@ -595,7 +410,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         current.isComplete = content instanceof LastHttpContent;
         if (state == State.READING_STREAM) {
             current.received.writeBytes(ByteBufUtil.getBytes(bytes));
-            if (current.isComplete || current.received.size() >= FIRST_BODY_BYTES) {
+            if (current.isComplete || current.received.size() >= PendingRequest.FIRST_BODY_BYTES) {
                 toHandling(current);
             }
             return;
@@ -620,11 +435,31 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void respond(Request current, HttpResponse head, ByteBuffer body) {
-        send(withConnectionHeaders(current, head), body, () -> onSent(current));
+    /// Some clients parse each chunk by itself.
+    private void sendLines(PendingRequest current, @Nullable HttpResponse head, ByteBuffer piece) {
+        if (!current.isStreaming) {
+            current.isStreaming = true;
+            sendHead(withConnectionHeaders(current, requireNonNull(head)));
+        }
+        enter(State.RESPONDING, limits.piece());
+        var written = channel.newSucceededFuture();
+        for (var rest = Unpooled.wrappedBuffer(piece); rest.isReadable(); ) {
+            int before = rest.bytesBefore((byte) '\n');
+            int length = before < 0 ? rest.readableBytes() : before + 1;
+            written = channel.write(new DefaultHttpContent(rest.readRetainedSlice(length)));
+        }
+        channel.flush();
+        var _ =
+                written.addListener(result -> {
+                    if (result.isSuccess()) {
+                        toHandling(current);
+                    } else {
+                        close();
+                    }
+                });
     }
 
-    private HttpResponse withConnectionHeaders(Request current, HttpResponse head) {
+    private HttpResponse withConnectionHeaders(PendingRequest current, HttpResponse head) {
         if (!staysOpenAfter(current)) {
             head.headers().set("Connection", "close");
         } else if (!current.head.protocolVersion().isKeepAliveDefault()) {
@@ -635,11 +470,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         return head;
     }
 
-    private boolean staysOpenAfter(Request current) {
+    private boolean staysOpenAfter(PendingRequest current) {
         return !isDraining && HttpUtil.isKeepAlive(current.head);
     }
 
-    private void onSent(Request current) {
+    private void onSent(PendingRequest current) {
         current.step.complete(null);
         if (current.isComplete) {
             endRequest(current);
@@ -660,7 +495,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var reply = service.error(target, rejection.status(), rejection.message());
         var head = ResponseHead.of(reply, EmptyHttpHeaders.INSTANCE);
         head.headers().set("Connection", "close");
-        send(head, requireNonNull(bytesOf(reply.body())), this::toClosing);
+        send(head, requireNonNull(RequestTask.bytesOf(reply.body())), this::toClosing);
     }
 
     private void send(HttpResponse head, ByteBuffer body, Runnable onSent) {
@@ -706,7 +541,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                         });
     }
 
-    private void endRequest(Request current) {
+    private void endRequest(PendingRequest current) {
         request = null;
         if (staysOpenAfter(current)) {
             toIdle();
@@ -731,7 +566,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /// Ends the step that the handler waits for.
-    private void toHandling(Request current) {
+    private void toHandling(PendingRequest current) {
         enter(State.HANDLING, limits.handler());
         current.step.complete(null);
     }
