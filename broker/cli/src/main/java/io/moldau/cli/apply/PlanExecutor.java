@@ -1,5 +1,7 @@
 package io.moldau.cli.apply;
 
+import static io.moldau.cli.apply.Failures.isDenial;
+
 import io.moldau.broker.quota.value.QuotaEntities;
 import io.moldau.cli.apply.Operation.AddPartitions;
 import io.moldau.cli.apply.Operation.AlterQuota;
@@ -17,7 +19,6 @@ import io.moldau.cli.common.ProgressLine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -40,8 +41,6 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.common.TopicCollection;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -72,7 +71,7 @@ final class PlanExecutor {
     private final ApplyReport report;
     private final boolean isDryRun;
     private final ApplyPrediction prediction;
-    private final Set<Target> failed = new HashSet<>();
+    private final Failures failures = new Failures();
     private int doneCount;
 
     /// The rejection of a topic that more brokers may resolve.
@@ -132,7 +131,7 @@ final class PlanExecutor {
         alterSettings(ConfigResource.Type.TOPIC);
         var unchanged =
                 Stream.concat(
-                                failed.stream(),
+                                failures.targets().stream(),
                                 plan.notes().stream()
                                         .filter(note -> note.result() == Outcome.Result.FAILED)
                                         .map(Outcome::target))
@@ -159,10 +158,6 @@ final class PlanExecutor {
         send(CreateAcl.class, each -> !isDenial(each.acl()), this::createAcls);
         send(DeleteAcl.class, each -> !isDenial(each.acl()), this::deleteAcls);
         send(DeleteAcl.class, each -> isDenial(each.acl()), this::deleteAcls);
-    }
-
-    private static boolean isDenial(AclBinding acl) {
-        return acl.entry().permissionType() == AclPermissionType.DENY;
     }
 
     private <T extends Operation> void sendEach(Class<T> type, Consumer<T> request)
@@ -210,7 +205,7 @@ final class PlanExecutor {
                     isDryRun ? prediction.problemOf(change.operation()) : Optional.<String>empty();
             if (problem.isPresent()) {
                 fail(change, problem.get());
-            } else if (!isBlocked(change)) {
+            } else if (!skips(change)) {
                 sent.add(change);
             }
         }
@@ -227,7 +222,7 @@ final class PlanExecutor {
             progress.show(
                     (isDryRun ? "Validating " : "Applying ")
                             + ProgressLine.bar(doneCount++, plan.changes().size()));
-            if (change.operation() instanceof RegisterSchema && isBlocked(change)) {
+            if (change.operation() instanceof RegisterSchema && skips(change)) {
                 continue;
             }
             var problem = Rejections.of(results.apply(type.cast(change.operation())));
@@ -245,20 +240,17 @@ final class PlanExecutor {
         }
     }
 
-    /// After a failure, an entry gets no later version of a schema and no allowing ACL, and keeps
-    /// its denials. Its other ACLs are still removed.
-    private boolean isBlocked(Change change) {
-        return failed.contains(change.target())
-                && switch (change.operation()) {
-                    case RegisterSchema _, CreateAcl _ -> true;
-                    case DeleteAcl(var acl) -> isDenial(acl);
-                    default -> false;
-                };
+    private void fail(Change change, String reason) {
+        failures.add(change);
+        report.add(Outcome.failed(change.target(), reason));
     }
 
-    private void fail(Change change, String reason) {
-        failed.add(change.target());
-        report.add(Outcome.failed(change.target(), reason));
+    /// Reports a change that an earlier failure prevents.
+    private boolean skips(Change change) {
+        var reason = failures.reasonToSkip(change);
+        reason.ifPresent(
+                text -> report.add(new Outcome(change.target(), Outcome.Result.KEPT, text)));
+        return reason.isPresent();
     }
 
     private Function<CreateTopic, Rejections.Request> createTopics(List<CreateTopic> operations) {

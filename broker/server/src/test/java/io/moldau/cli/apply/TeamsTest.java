@@ -1,20 +1,24 @@
 package io.moldau.cli.apply;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.apache.kafka.clients.admin.ScramMechanism.SCRAM_SHA_256;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.metadata.MetadataCommand.AlterUser;
 import io.moldau.testing.Tier;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -179,6 +183,11 @@ class TeamsTest {
 
     private static CommandResult run(
             InProcessNodes cluster, String user, String secret, String line, String input) {
+        return run(cluster, user, secret, line, new ByteArrayInputStream(input.getBytes(UTF_8)));
+    }
+
+    private static CommandResult run(
+            InProcessNodes cluster, String user, String secret, String line, InputStream input) {
         return CommandResult.of(
                 "%s -b %s --user %s --user-password-file %s"
                         .formatted(
@@ -186,7 +195,7 @@ class TeamsTest {
                                 cluster.bootstrap(),
                                 user,
                                 setup.resolve(".secrets/" + secret)),
-                new ByteArrayInputStream(input.getBytes(UTF_8)));
+                input);
     }
 
     private static CommandResult run(String line) {
@@ -285,6 +294,38 @@ class TeamsTest {
                 .doesNotContain("payments-bob")
                 .contains("search-indexer", "search-batch");
         assertThat(run("apply --check " + setup).assertSuccess()).isEqualTo(MATCHES);
+    }
+
+    @Test
+    void aUserWhosePasswordCannotBeRemovedKeepsItsDenialsAndQuotas() throws IOException {
+        edit(
+                "payments/access.yaml",
+                "operations: [Read, Write]}",
+                "operations: [Read], deny: true}");
+        run("apply " + setup).assertSuccess();
+        edit("payments/access.yaml", BOB, "");
+        // Another administrator changes the user while the command waits.
+        var confirmation =
+                new ByteArrayInputStream("delete\n".getBytes(UTF_8)) {
+                    @Override
+                    public synchronized int read(byte[] bytes, int offset, int length) {
+                        if (pos == 0) {
+                            var deletion =
+                                    new AlterUser("payments-bob", Map.of(), Set.of(SCRAM_SHA_256));
+                            nodes.quorum(1).submit(deletion).join();
+                        }
+                        return super.read(bytes, offset, length);
+                    }
+                };
+
+        var result = run(nodes, "root", "root", "apply --prune " + setup, confirmation);
+
+        assertThat(result.status()).isEqualTo(ExitStatus.FAILURE);
+        assertThat(result.text())
+                .contains(
+                        "the password of payments-bob", "Did not remove the ACL that denies Read");
+        assertThat(run("acls list").text()).contains("payments-bob");
+        assertThat(run("quotas list").text()).contains("payments-bob");
     }
 
     @Test
