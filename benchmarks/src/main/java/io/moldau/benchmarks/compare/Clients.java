@@ -30,7 +30,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Creates the clients and topics of one workload, and closes the clients afterwards.
-final class Clients implements AutoCloseable {
+public final class Clients implements AutoCloseable {
     static final String TOPIC_PREFIX = "bench-";
     static final int TIMEOUT_S = 300;
     static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
@@ -41,7 +41,7 @@ final class Clients implements AutoCloseable {
     private final List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
     private final List<KafkaConsumer<byte[], byte[]>> consumers = new ArrayList<>();
 
-    Clients(String bootstrapServers, Options options) {
+    public Clients(String bootstrapServers, Options options) {
         this.bootstrapServers = bootstrapServers;
         this.options = options;
         // The short backoff matters because startup is timed through this client.
@@ -63,12 +63,12 @@ final class Clients implements AutoCloseable {
         return settings;
     }
 
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
     /// Creates a producer with the client's defaults, which include idempotence and `acks=all`.
-    KafkaProducer<byte[], byte[]> producer(Map<String, ?> specific) {
+    public KafkaProducer<byte[], byte[]> producer(Map<String, ?> specific) {
         var settings = settings(specific);
         settings.putIfAbsent("delivery.timeout.ms", TIMEOUT_S * 1000);
         settings.putIfAbsent("max.block.ms", TIMEOUT_S * 1000);
@@ -80,7 +80,7 @@ final class Clients implements AutoCloseable {
 
     /// Creates a consumer that is positioned at the start of the partitions and has not fetched
     /// yet.
-    KafkaConsumer<byte[], byte[]> consumer(
+    public KafkaConsumer<byte[], byte[]> consumer(
             List<TopicPartition> partitions, Map<String, ?> specific) {
         var consumer =
                 new KafkaConsumer<>(
@@ -104,7 +104,7 @@ final class Clients implements AutoCloseable {
         return TOPIC_PREFIX + Long.toHexString(ThreadLocalRandom.current().nextLong());
     }
 
-    static List<TopicPartition> partitions(String topic, int count) {
+    public static List<TopicPartition> partitions(String topic, int count) {
         return IntStream.range(0, count)
                 .mapToObj(index -> new TopicPartition(topic, index))
                 .toList();
@@ -119,7 +119,7 @@ final class Clients implements AutoCloseable {
         return createTopic(partitions, Map.of());
     }
 
-    String createTopic(int partitions, Map<String, String> configs) throws Exception {
+    public String createTopic(int partitions, Map<String, String> configs) throws Exception {
         var topic = newTopicName();
         admin.createTopics(List.of(newTopic(topic, partitions).configs(configs))).all().get();
         awaitInSync(topic);
@@ -130,7 +130,7 @@ final class Clients implements AutoCloseable {
     /// Waits until the leaders have created their logs. If Kafka rejects a producer's first batch
     /// because the log does not exist yet, it accepts the second one, and the producer retries the
     /// first one until it times out.
-    void awaitLogs(List<TopicPartition> partitions) throws Exception {
+    public void awaitLogs(List<TopicPartition> partitions) throws Exception {
         var latest = new HashMap<TopicPartition, OffsetSpec>();
         partitions.forEach(partition -> latest.put(partition, OffsetSpec.latest()));
         await(
@@ -169,7 +169,7 @@ final class Clients implements AutoCloseable {
     }
 
     /// Polls a condition until it holds. A retriable error counts as false.
-    static void await(String subject, Callable<Boolean> condition) throws Exception {
+    public static void await(String subject, Callable<Boolean> condition) throws Exception {
         await(subject, Duration.ofMillis(20), condition);
     }
 
@@ -196,13 +196,13 @@ final class Clients implements AutoCloseable {
     }
 
     /// Fails the workload unless the topic has this number of records.
-    void expectRecords(String topic, int partitions, long expected) {
+    public void expectRecords(String topic, int partitions, long expected) {
         Measurement.expect(
                 "records in the topic", expected, recordCount(partitions(topic, partitions)));
     }
 
     /// Returns the sum of the partitions' end offsets.
-    long recordCount(List<TopicPartition> partitions) {
+    public long recordCount(List<TopicPartition> partitions) {
         return consumer(List.of(), Map.of()).endOffsets(partitions).values().stream()
                 .mapToLong(Long::longValue)
                 .sum();

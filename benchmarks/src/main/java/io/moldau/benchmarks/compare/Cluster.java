@@ -21,7 +21,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /// The broker processes of one system. Closing the cluster, or terminating this JVM, kills them and
 /// deletes their data. Their logs remain.
-final class Cluster implements Measurement.CpuTimes, AutoCloseable {
+public final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     private static final int STOP_TIMEOUT_S = 15;
 
     private final BrokerType type;
@@ -37,7 +37,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     private final Map<Integer, BrokerProcess> running = new HashMap<>();
     private boolean closed;
 
-    Cluster(BrokerType type, Options options, Path home) throws IOException {
+    public Cluster(BrokerType type, Options options, Path home) throws IOException {
         this(type, options, home, /* isBesideLoad= */ false);
     }
 
@@ -69,7 +69,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
         return options.measuresJit();
     }
 
-    String bootstrapServers() {
+    public String bootstrapServers() {
         return commands.bootstrapServers();
     }
 
@@ -77,7 +77,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
         return processes.node(id).bootstrap();
     }
 
-    int size() {
+    public int size() {
         return size;
     }
 
@@ -88,12 +88,12 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
         return new LoadConnection(socket, () -> {});
     }
 
-    URI adminUri(int id) {
+    public URI adminUri(int id) {
         return processes.adminUri(id);
     }
 
     /// Returns a file in the working directory of a node.
-    Path fileOf(int id, String name) {
+    public Path fileOf(int id, String name) {
         return processes.node(id).log().resolveSibling(name);
     }
 
@@ -103,7 +103,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     }
 
     /// Formats and starts the stopped nodes, and waits until all have registered.
-    Void startEmpty() throws Exception {
+    public Void startEmpty() throws Exception {
         format();
         start();
         try (var clients = new Clients(bootstrapServers(), options)) {
@@ -142,7 +142,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     }
 
     /// Starts every node that is not running, without waiting for it.
-    synchronized void start() throws IOException {
+    public synchronized void start() throws IOException {
         for (int id = 1; id <= size; id++) {
             if (!running.containsKey(id)) {
                 running.put(id, launch(id, commands.start(id)));
@@ -151,7 +151,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     }
 
     /// Runs `moldau restore` on all nodes, which must be empty, without waiting for them.
-    synchronized void restore(String... arguments) throws IOException {
+    public synchronized void restore(String... arguments) throws IOException {
         for (int id = 1; id <= size; id++) {
             running.put(id, launch(id, commands.restore(id, arguments)));
         }
@@ -172,7 +172,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     }
 
     /// Sends SIGTERM to a node and waits until it has exited.
-    void stop(int id) throws InterruptedException, IOException {
+    public void stop(int id) throws InterruptedException, IOException {
         Process process;
         synchronized (this) {
             process = running.remove(id).process();
@@ -183,7 +183,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
         }
     }
 
-    synchronized long pid(int id) {
+    public synchronized long pid(int id) {
         return running.get(id).pid();
     }
 
@@ -193,7 +193,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     }
 
     /// Writes the modified pages of the nodes' file system, so that they delay no measurement.
-    void syncFiles() throws IOException, InterruptedException {
+    public void syncFiles() throws IOException, InterruptedException {
         if (new ProcessBuilder("sync", "--file-system", home.toString())
                         .inheritIO()
                         .start()
@@ -203,7 +203,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
         }
     }
 
-    synchronized void killAll() {
+    public synchronized void killAll() {
         running.clear();
         processes.kill();
     }
@@ -276,7 +276,7 @@ final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     }
 
     /// Returns the statistics of each running node.
-    synchronized List<ProcessStats> stats() {
+    public synchronized List<ProcessStats> stats() {
         return running.values().stream().map(BrokerProcess::stats).toList();
     }
 

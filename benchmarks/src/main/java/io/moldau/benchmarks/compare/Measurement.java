@@ -85,12 +85,12 @@ public final class Measurement {
         return all;
     }
 
-    static double secondsSince(long startNs) {
+    public static double secondsSince(long startNs) {
         return (System.nanoTime() - startNs) / 1e9;
     }
 
     /// Fails the workload if the cluster returned a wrong result.
-    static void expect(String subject, long expected, long actual) {
+    public static void expect(String subject, long expected, long actual) {
         if (expected != actual) {
             throw new IllegalStateException(
                     subject + ": expected " + expected + ", found " + actual);

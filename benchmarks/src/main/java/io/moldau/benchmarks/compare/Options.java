@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// The command-line options of the comparison.
-final class Options {
+public final class Options {
     enum Format {
         TABLE,
         JSON
@@ -37,7 +37,7 @@ final class Options {
             names = "--nodes",
             paramLabel = "1|3",
             description = "Nodes per cluster, and the replication factor.")
-    int nodes = 1;
+    public int nodes = 1;
 
     @Option(
             names = "--workloads",
@@ -46,7 +46,7 @@ final class Options {
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
             description =
                     "Any of ${COMPLETION-CANDIDATES}. By default, all that the number of nodes allows.")
-    List<Workload> workloads = new ArrayList<>();
+    public List<Workload> workloads = new ArrayList<>();
 
     @Option(
             names = "--systems",
@@ -99,9 +99,9 @@ final class Options {
     /// Created before the first cluster starts, if one has a TLS listener.
     Optional<TlsCertificate> certificate = Optional.empty();
 
-    // Only LargeStateLoad sets these. Nodes that keep their data also need the same ports again.
+    // No option sets these. Nodes that keep their data also need the same ports again.
     boolean keepsData;
-    int firstPort;
+    public int firstPort;
 
     @Option(
             names = "--rates",
@@ -165,7 +165,7 @@ final class Options {
             paramLabel = "KEY=VALUE",
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
             description = "A setting for all brokers. Repeatable.")
-    Map<String, String> brokerSettings = new LinkedHashMap<>();
+    public Map<String, String> brokerSettings = new LinkedHashMap<>();
 
     @Option(
             names = "--client",
@@ -175,7 +175,7 @@ final class Options {
     Map<String, String> clientSettings = new LinkedHashMap<>();
 
     @Option(names = "--moldau", paramLabel = "FILE", description = "The Moldau executable.")
-    Path moldau = inCheckout("deploy/target/moldau");
+    public Path moldau = inCheckout("deploy/target/moldau");
 
     @Option(
             names = "--baseline",
@@ -209,7 +209,7 @@ final class Options {
             description = "Prints this help.")
     boolean help;
 
-    private static Path inCheckout(String path) {
+    public static Path inCheckout(String path) {
         return Path.of(System.getProperty("compare.checkout", "."), path);
     }
 

@@ -3,7 +3,7 @@ package io.moldau.benchmarks.compare;
 import java.util.Locale;
 
 /// The workloads, in their default order. docs/internals/benchmark-methods.md describes each.
-enum Workload {
+public enum Workload {
     PRODUCE,
     PRODUCE_SMALL,
     PRODUCE_LARGE_BATCHES,

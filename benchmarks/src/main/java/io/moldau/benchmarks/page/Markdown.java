@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /// Formats the numbers and tables of the pages.
 @NullMarked
-final class Markdown {
+public final class Markdown {
     private Markdown() {}
 
     /// Returns a whole number from 100 up, and otherwise three significant digits.
@@ -18,7 +18,7 @@ final class Markdown {
     }
 
     /// Returns two significant digits, for ratios and shares.
-    static String rough(double value) {
+    public static String rough(double value) {
         return number(value, 2);
     }
 
@@ -32,7 +32,7 @@ final class Markdown {
     }
 
     /// @param rows the header and the other rows
-    static String table(List<List<String>> rows) {
+    public static String table(List<List<String>> rows) {
         return row(rows.getFirst())
                 + "|---".repeat(rows.getFirst().size())
                 + "|\n"

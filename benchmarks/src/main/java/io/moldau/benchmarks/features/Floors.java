@@ -1,0 +1,46 @@
+package io.moldau.benchmarks.features;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.WritableByteChannel;
+import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.NullMarked;
+
+/// The floors that several suites use.
+@NullMarked
+final class Floors {
+    private Floors() {}
+
+    static Peer emptyJvm() {
+        return Peer.floor("empty JVM", trial -> trial.time(trial.fixture().java("-version")));
+    }
+
+    /// Writes one file and syncs it.
+    ///
+    /// @param bytesOfSize converts the size of a case to bytes
+    static Peer disk(IntToLongFunction bytesOfSize) {
+        return Peer.floor(
+                "disk",
+                trial -> {
+                    var file = trial.fixture().file("floor");
+                    try (var channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE)) {
+                        trial.time(() -> {
+                            write(channel, bytesOfSize.applyAsLong(trial.size()));
+                            channel.force(true);
+                        });
+                    }
+                });
+    }
+
+    private static void write(WritableByteChannel channel, long bytes) throws IOException {
+        var buffer = ByteBuffer.allocateDirect(1 << 20);
+        for (long left = bytes; left > 0; ) {
+            left -= channel.write(buffer.clear().limit((int) Math.min(left, buffer.capacity())));
+        }
+    }
+}
