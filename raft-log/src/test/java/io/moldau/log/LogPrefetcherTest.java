@@ -185,6 +185,17 @@ class LogPrefetcherTest implements Clock {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    void aPrefetchReadsTheHeadersOfManySmallBatchesAtOnce() {
+        nowMs += LONG_AGO_MS;
+        prefetch(500, 1); // Loads the classes.
+
+        var read = ReadCounter.of(() -> prefetch(100, 20));
+
+        assertThat(read.calls()).isLessThan(30);
+    }
+
+    @Test
     void aPrefetchDoesNotHideACorruptOffset() throws IOException {
         nowMs += LONG_AGO_MS;
         corruptBaseOffset(105);

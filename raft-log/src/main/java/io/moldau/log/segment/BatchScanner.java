@@ -16,6 +16,9 @@ public final class BatchScanner {
     /// The size of the first read, when the typical batch size is not known yet.
     private static final int FIRST_READ_BYTES = 512;
 
+    /// A system call costs about as much as copying this many bytes from the page cache.
+    private static final int SKIPPED_BYTES_MIN = 10 * 1024;
+
     private final ByteSource file;
     private final ByteBuffer buffer;
     private final long end;
@@ -158,7 +161,7 @@ public final class BatchScanner {
     }
 
     /// Returns the size of the next read: the whole buffer, or only a header if the previous batch
-    /// was so large that the buffer would not hold two.
+    /// was so large that the buffer would not hold two, or that skipping it is cheaper.
     private int fillBytes() {
         if (checksCrc) {
             return buffer.capacity();
@@ -166,7 +169,7 @@ public final class BatchScanner {
         if (previousBatchBytes == 0) {
             return Math.min(FIRST_READ_BYTES, buffer.capacity());
         }
-        return previousBatchBytes > buffer.capacity() / 2
+        return previousBatchBytes > Math.min(buffer.capacity() / 2, SKIPPED_BYTES_MIN)
                 ? BatchLayout.HEADER_BYTES
                 : buffer.capacity();
     }

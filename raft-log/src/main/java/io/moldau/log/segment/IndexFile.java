@@ -268,7 +268,8 @@ final class IndexFile {
         releaseWindow();
     }
 
-    private int storedCount() {
+    /// Returns the number of entries in the file.
+    int storedCount() {
         if (stored == UNKNOWN) {
             long bytes = file.sizeOnDisk();
             stored = (int) (bytes / entryBytes);

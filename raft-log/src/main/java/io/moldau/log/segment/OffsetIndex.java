@@ -18,9 +18,14 @@ final class OffsetIndex {
         this(new IndexFile(file, ENTRY_BYTES), baseOffset);
     }
 
-    OffsetIndex(IndexFile entries, long baseOffset) {
+    private OffsetIndex(IndexFile entries, long baseOffset) {
         this.entries = entries;
         this.baseOffset = baseOffset;
+    }
+
+    /// See [IndexFile#copy].
+    OffsetIndex copy() {
+        return new OffsetIndex(entries.copy(), baseOffset);
     }
 
     IndexFile file() {

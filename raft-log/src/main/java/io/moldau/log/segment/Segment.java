@@ -61,7 +61,7 @@ public final class Segment {
         this.createdMs = original.createdMs;
         this.isCopy = true;
         this.log = original.log;
-        this.offsetIndex = new OffsetIndex(original.offsetIndex.file().copy(), baseOffset);
+        this.offsetIndex = original.offsetIndex.copy();
         this.timeIndex = new TimeIndex(original.timeIndex.file().copy(), baseOffset);
         this.files = original.files;
         this.sizeBytes = original.sizeBytes;

@@ -1,30 +1,23 @@
 package io.moldau.log.segment;
 
 import io.moldau.log.batch.BatchContinuityCheck;
-import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// Loads a range of a segment and its offset index into the page cache, and validates its batch
 /// headers, so that a following read on the shard thread neither waits for the disk nor reads them.
-/// Runs on any thread, because it uses only the files and none of the segment's state.
+/// Runs on any thread, because it uses only the files and a copy of the segment's state.
 public final class SegmentPrefetch {
-    private static final int OFFSET_AT = 0;
-    private static final int POSITION_AT = Integer.BYTES;
-
     private final PooledFile log;
-    private final PooledFile index;
-    private final long baseOffset;
+    private final OffsetIndex index;
     private final long endOffset;
     private final int sizeBytes;
-    private final ByteBuffer entry = ByteBuffer.allocate(OffsetIndex.ENTRY_BYTES);
 
     /// Must run on the shard thread.
     ///
     /// @param endOffset the end offset of the segment
     public SegmentPrefetch(Segment segment, long endOffset) {
         this.log = segment.file();
-        this.index = segment.offsetIndex().file().file();
-        this.baseOffset = segment.baseOffset();
+        this.index = segment.offsetIndex().copy();
         this.endOffset = endOffset;
         this.sizeBytes = segment.sizeBytes();
     }
@@ -40,70 +33,48 @@ public final class SegmentPrefetch {
     /// @throws java.io.UncheckedIOException on a disk error, or if the segment was deleted
     public Loaded load(
             long offset, int readBytes, long loadBytes, @Nullable BatchContinuityCheck continuity) {
-        int indexBytes = (int) Math.min(index.sizeOnDisk(), Integer.MAX_VALUE);
-        int entries = indexBytes / OffsetIndex.ENTRY_BYTES;
-        if (entries > 0) {
-            load(index, 0, indexBytes);
-        }
-
-        int indexed =
-                floor(entries, OFFSET_AT, offset - baseOffset) ? entry.getInt(POSITION_AT) : 0;
-        var batches = batchesFrom(Math.max(0, indexed));
-        long batchBytes = 0;
-        while (batchBytes == 0 && batches.next()) {
-            batchBytes = batches.lastOffset() >= offset ? batches.sizeBytes() : 0;
-        }
-        long start = batches.position();
-        long end = Math.min(sizeBytes, start + Math.max(loadBytes, batchBytes));
-        load(log, start, end - start);
-        long validEnd =
-                continuity == null
-                        ? start
-                        : HeaderWalk.of(batchesFrom(start), end, continuity).validEnd();
-
-        if (end == sizeBytes) {
-            return new Loaded(endOffset, start, validEnd, end - start);
-        }
-        boolean isIndexed = floor(entries, POSITION_AT, end - readBytes);
-        long toOffset = isIndexed ? baseOffset + entry.getInt(OFFSET_AT) : offset;
-        return new Loaded(toOffset, start, validEnd, end - start);
-    }
-
-    private BatchScanner batchesFrom(long position) {
-        return new BatchScanner(log, ScratchBuffers.forLookup(), position, sizeBytes, false);
-    }
-
-    private static void load(PooledFile file, long position, long bytes) {
-        var open = file.acquire();
+        loadIndex();
+        var file = log.acquire();
         try {
-            file.disk().prefetch(open.channel(), position, bytes);
+            var batches = batchesFrom(file, index.positionBefore(offset));
+            long batchBytes = 0;
+            while (batchBytes == 0 && batches.next()) {
+                batchBytes = batches.lastOffset() >= offset ? batches.sizeBytes() : 0;
+            }
+            long start = batches.position();
+            long end = Math.min(sizeBytes, start + Math.max(loadBytes, batchBytes));
+            log.disk().prefetch(file.channel(), start, end - start);
+            long validEnd =
+                    continuity == null
+                            ? start
+                            : HeaderWalk.of(batchesFrom(file, start), end, continuity).validEnd();
+            long toOffset = end == sizeBytes ? endOffset : offsetUpTo(end - readBytes, offset);
+            return new Loaded(toOffset, start, validEnd, end - start);
         } finally {
-            open.release();
+            file.release();
         }
     }
 
-    /// Reads the last index entry whose field at `fieldAt` is at most `value`. Returns false if
-    /// there is none.
-    private boolean floor(int entries, int fieldAt, long value) {
-        int low = 0;
-        int high = entries;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            readEntry(middle);
-            if (entry.getInt(fieldAt) <= value) {
-                low = middle + 1;
-            } else {
-                high = middle;
+    private BatchScanner batchesFrom(OpenFile file, long position) {
+        return new BatchScanner(file, ScratchBuffers.forScan(), position, sizeBytes, false);
+    }
+
+    private void loadIndex() {
+        long bytes = (long) index.file().storedCount() * OffsetIndex.ENTRY_BYTES;
+        if (bytes > 0) {
+            var file = index.file().file().acquire();
+            try {
+                log.disk().prefetch(file.channel(), 0, bytes);
+            } finally {
+                file.release();
             }
         }
-        if (low > 0) {
-            readEntry(low - 1);
-        }
-        return low > 0;
     }
 
-    private void readEntry(int number) {
-        index.read(entry.clear(), (long) number * OffsetIndex.ENTRY_BYTES);
-        entry.clear();
+    /// Returns the offset of the last index entry at or before `position`, or else `fallback`.
+    private long offsetUpTo(long position, long fallback) {
+        int next = index.ceilingOfPosition((int) position + 1);
+        int entry = (next < 0 ? index.file().count() : next) - 1;
+        return entry < 0 ? fallback : index.offset(entry);
     }
 }
