@@ -34,14 +34,15 @@ final class ResponseQueue {
 
     static final int CHUNK_BYTES = 8 * TLS_RECORD_BYTES;
 
-    /// The most that one turn passes to `sendfile`, which costs about as much as a chunk.
-    private static final int REGION_BYTES = 1024 * 1024;
+    /// The most file regions in one turn. Each costs two system calls, however small it is.
+    private static final int REGIONS_MAX = 8;
 
     private static final long CHUNK_NANOS = 150_000;
 
     private final ChannelHandlerContext ctx;
     private final ConnectionWork work;
     private final ResponseBudget.Share memory;
+    private final SendWindow window;
     private final boolean isEncrypted;
     private final Runnable onProgress;
     private final Deque<Entry> queue = new ArrayDeque<>(0);
@@ -71,6 +72,7 @@ final class ResponseQueue {
         this.ctx = ctx;
         this.work = work;
         this.memory = memory;
+        this.window = new SendWindow(ctx.channel());
         this.isEncrypted = isEncrypted;
         this.onProgress = onProgress;
     }
@@ -152,23 +154,40 @@ final class ResponseQueue {
         }
     }
 
-    /// Writes a chunk, and then a file region if one follows, so that they share a flush.
+    /// Writes file regions and up to a chunk of the bytes around them, with one flush.
     private void writeTurn(int chunkBytes) throws IOException {
+        // A slow reader must complete writes, so that it does not seem stalled.
+        int regionBytesLeft = memory.isScarce() ? CHUNK_BYTES : window.bytes();
+        int regions = 0;
+        int copiedBytes = 0;
         ChannelFuture written = null;
-        int bytes = copyableBytes(chunkBytes);
-        if (bytes > 0) {
-            written = ctx.write(gather(bytes));
-        }
-        if (!queue.isEmpty()
-                && queue.getFirst().part() instanceof ResponsePart.Records records
-                && usesSendfile(records)) {
-            // A slow reader must complete writes, so that it does not seem stalled.
-            int bytesMax = memory.isScarce() ? CHUNK_BYTES : REGION_BYTES;
-            written = ctx.write(records.takeRegion(records.nextBytes(bytesMax)));
-            consumeIfEmpty();
+        while (!queue.isEmpty()) {
+            if (queue.getFirst().part() instanceof ResponsePart.Records records
+                    && usesSendfile(records)) {
+                if (regionBytesLeft == 0 || regions == REGIONS_MAX) {
+                    break;
+                }
+                int bytes = records.nextBytes(regionBytesLeft);
+                written = ctx.write(records.takeRegion(bytes));
+                consumeIfEmpty();
+                regionBytesLeft -= bytes;
+                regions++;
+            } else {
+                int bytes = copyableBytes(chunkBytes - copiedBytes);
+                if (bytes == 0) {
+                    break;
+                }
+                written = ctx.write(gather(bytes));
+                copiedBytes += bytes;
+            }
         }
         ctx.flush();
-        await(written, bytes);
+        if (regions > 0 && !written.isDone()) {
+            long startNanos = System.nanoTime();
+            written.addListener(
+                    _ -> window.onWaited(System.nanoTime() - startNanos, memory.isScarce()));
+        }
+        await(written, copiedBytes);
     }
 
     private boolean usesSendfile(ResponsePart.Records records) {

@@ -47,10 +47,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 public final class SocketServer implements AutoCloseable {
     /// The most bytes that a socket accepts beyond those that it can send now. Without a limit, the
     /// node would encrypt several MB for each client that has paused. `sendfile` copies nothing, so
-    /// its limit is higher, which saves system calls.
+    /// a connection without TLS has a larger [SendWindow].
     private static final long UNSENT_TLS_BYTES_MAX = 128 * 1024;
-
-    private static final long UNSENT_PLAIN_BYTES_MAX = 1024 * 1024;
 
     private static final long MONITOR_INTERVAL_MS = 1_000;
     private static final long HANDSHAKE_IDLE_SECONDS = 60;
@@ -185,7 +183,7 @@ public final class SocketServer implements AutoCloseable {
             boolean isTls = listener.security().get().tls().isPresent();
             bootstrap.childOption(
                     EpollChannelOption.TCP_NOTSENT_LOWAT,
-                    isTls ? UNSENT_TLS_BYTES_MAX : UNSENT_PLAIN_BYTES_MAX);
+                    isTls ? UNSENT_TLS_BYTES_MAX : SendWindow.INITIAL_BYTES);
         }
         var address =
                 listener.host().isEmpty()

@@ -164,6 +164,19 @@ final class SocketServerOverloadTest {
         assertReleasedOnce(payloads);
     }
 
+    @Test
+    void fileRegionsAndCopiedRecordsThatShareTurnsArriveInOrder() {
+        var payloads = new ArrayList<>(payloads(20, 40_000));
+        for (int i = 0; i < 6; i++) {
+            payloads.add(TempPayload.of(file, i, 2_500_000));
+            payloads.addAll(payloads(i, 30_000));
+        }
+        try (var broker = start("PLAINTEXT", fetching(() -> payloads))) {
+            assertReceives(broker.client().send(fetch()), payloads);
+        }
+        assertReleasedOnce(payloads);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"PLAINTEXT", "SSL"})
     void recordsAreReleasedOnceIfTheClientDisconnectsDuringTheResponse(String protocol) {

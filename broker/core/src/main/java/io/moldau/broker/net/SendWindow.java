@@ -1,0 +1,44 @@
+package io.moldau.broker.net;
+
+import io.netty.channel.Channel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/// How many bytes of files a connection without TLS passes to its socket ahead of the client.
+///
+/// A wake-up of the event loop costs more than the `sendfile` of a megabyte, so a client that reads
+/// fast gets a larger window. Any other keeps the small one, with which it completes writes often
+/// enough not to seem stalled. Confined to the connection's event loop.
+@NullMarked
+final class SendWindow {
+    /// Its `sendfile` costs about as much as a chunk of [ResponseQueue].
+    static final int INITIAL_BYTES = 1024 * 1024;
+
+    /// The largest send buffer that Linux gives a socket by default.
+    static final int FAST_BYTES = 4 * 1024 * 1024;
+
+    private static final long FAST_WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Channel channel;
+    private int bytes = INITIAL_BYTES;
+
+    SendWindow(Channel channel) {
+        this.channel = channel;
+    }
+
+    /// Returns the limit of one write, and of the socket's unsent bytes.
+    int bytes() {
+        return bytes;
+    }
+
+    /// Adapts the window after a write of file regions had to wait for the client.
+    void onWaited(long waitedNanos, boolean isMemoryScarce) {
+        int next =
+                waitedNanos <= FAST_WAIT_NANOS_MAX && !isMemoryScarce ? FAST_BYTES : INITIAL_BYTES;
+        if (next != bytes && channel instanceof EpollSocketChannel socket && socket.isActive()) {
+            socket.config().setTcpNotSentLowAt(next);
+        }
+        bytes = next;
+    }
+}
