@@ -10,8 +10,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /// Avro records of about 1,000 B in Confluent's wire format, each with about 70 values. They are
 /// the same in every run.
-final class AvroOrders {
-    static final String SCHEMA =
+public final class AvroOrders {
+    public static final String SCHEMA =
             """
             {"type": "record", "name": "Order", "namespace": "shop", "fields": [
               {"name": "id", "type": {"type": "string", "logicalType": "uuid"}},
@@ -43,7 +43,7 @@ final class AvroOrders {
 
     private AvroOrders() {}
 
-    static byte[][] values(int schemaId) {
+    public static byte[][] values(int schemaId) {
         var orders = new AvroOrders();
         var values = new byte[1000][];
         Arrays.setAll(values, _ -> orders.next(schemaId));

@@ -22,12 +22,13 @@ import java.util.stream.IntStream;
 ///
 /// @param values JSON
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
-record HttpRecordSender(int port, int connections, int batchRecords, byte[][] values) {
+public record HttpRecordSender(int port, int connections, int batchRecords, byte[][] values) {
     private static final String LENGTH_HEADER = "content-length: ";
     private static final int DISTINCT_REQUESTS = 10;
 
     /// Returns when all records are acknowledged.
-    void send(String topic, int requestCount) throws InterruptedException, ExecutionException {
+    public void send(String topic, int requestCount)
+            throws InterruptedException, ExecutionException {
         var requests =
                 IntStream.range(0, DISTINCT_REQUESTS).mapToObj(i -> encode(topic, i)).toList();
         var next = new AtomicInteger();

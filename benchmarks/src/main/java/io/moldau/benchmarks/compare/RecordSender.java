@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /// Sends generated records as fast as the producer accepts them.
-final class RecordSender {
+public final class RecordSender {
     private final KafkaProducer<byte[], byte[]> producer;
     private final byte[][] values;
     private final AtomicReference<Exception> firstError = new AtomicReference<>();
@@ -26,7 +26,7 @@ final class RecordSender {
         this(clients.producer(producerSettings), values(recordBytes));
     }
 
-    RecordSender(KafkaProducer<byte[], byte[]> producer, byte[][] values) {
+    public RecordSender(KafkaProducer<byte[], byte[]> producer, byte[][] values) {
         this.producer = producer;
         this.values = values;
     }
@@ -55,7 +55,7 @@ final class RecordSender {
     }
 
     /// Sends records, waits for all acknowledgements and returns their latencies.
-    Latencies send(String topic, int count) {
+    public Latencies send(String topic, int count) {
         return send(topic, count, _ -> null);
     }
 

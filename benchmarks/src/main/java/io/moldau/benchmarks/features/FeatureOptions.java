@@ -48,6 +48,9 @@ final class FeatureOptions {
     @Option(names = "--no-peers", description = "Keeps the stored timings of the peers and floors.")
     boolean skipsPeers;
 
+    @Option(names = "--only-peers", description = "Keeps the stored timings of Moldau.")
+    boolean skipsMoldau;
+
     @Option(names = "--report", description = "Prints the stored results, and measures nothing.")
     boolean onlyReports;
 

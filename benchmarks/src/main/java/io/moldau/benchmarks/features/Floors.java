@@ -14,6 +14,10 @@ import org.jspecify.annotations.NullMarked;
 /// The floors that several suites use.
 @NullMarked
 final class Floors {
+    private interface FileWork {
+        void run(FileChannel channel, int size) throws IOException;
+    }
+
     private Floors() {}
 
     static Peer emptyJvm() {
@@ -24,21 +28,39 @@ final class Floors {
     ///
     /// @param bytesOfSize converts the size of a case to bytes
     static Peer disk(IntToLongFunction bytesOfSize) {
-        return Peer.floor(
+        return onFile(
                 "disk",
+                (channel, size) -> {
+                    write(channel, bytesOfSize.applyAsLong(size));
+                    channel.force(true);
+                });
+    }
+
+    /// Appends 1 KB to a file and syncs it, once for each unit of work.
+    static Peer syncs() {
+        return onFile(
+                "one sync each",
+                (channel, size) -> {
+                    for (int i = 0; i < size; i++) {
+                        write(channel, 1000);
+                        channel.force(false);
+                    }
+                });
+    }
+
+    private static Peer onFile(String name, FileWork work) {
+        return Peer.floor(
+                name,
                 trial -> {
                     var file = trial.fixture().file("floor");
                     try (var channel = FileChannel.open(file, CREATE_NEW, WRITE, DELETE_ON_CLOSE)) {
-                        trial.time(() -> {
-                            write(channel, bytesOfSize.applyAsLong(trial.size()));
-                            channel.force(true);
-                        });
+                        trial.time(() -> work.run(channel, trial.size()));
                     }
                 });
     }
 
     private static void write(WritableByteChannel channel, long bytes) throws IOException {
-        var buffer = ByteBuffer.allocateDirect(1 << 20);
+        var buffer = ByteBuffer.allocateDirect((int) Math.min(bytes, 1 << 20));
         for (long left = bytes; left > 0; ) {
             left -= channel.write(buffer.clear().limit((int) Math.min(left, buffer.capacity())));
         }

@@ -22,7 +22,9 @@ record SuiteRunner(FeatureOptions options, ResultStore store, Suite suite, Fixtu
                 var run =
                         results.computeIfAbsent(each.name(), _ -> new CaseResult())
                                 .update(options.label, commit);
-                succeeded &= measure(each, scale, "moldau", each.action(), run.moldau());
+                if (!options.skipsMoldau) {
+                    succeeded &= measure(each, scale, "moldau", each.action(), run.moldau());
+                }
                 if (!options.skipsPeers) {
                     var peer = each.peer();
                     succeeded &= measure(each, scale, peer.name(), peer.action(), run.peer());

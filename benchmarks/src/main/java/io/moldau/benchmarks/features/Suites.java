@@ -2,6 +2,7 @@ package io.moldau.benchmarks.features;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /// Lists all suites.
@@ -16,7 +17,14 @@ final class Suites {
         // Copying and storing records.
 
         // Administration.
-        suites.add(CommandCases.suite());
+        suites.add(ApplyCases.suite());
+        suites.add(
+                new Suite(
+                        "admin",
+                        Stream.concat(CommandCases.all().stream(), ConsoleCases.all().stream())
+                                .toList()));
+        suites.add(ServiceCases.suite());
+        suites.add(TestKitCases.suite());
         return suites;
     }
 }
