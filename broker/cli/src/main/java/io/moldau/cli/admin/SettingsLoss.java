@@ -15,8 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.AlterConfigsResult;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.NullMarked;
@@ -41,6 +44,9 @@ public record SettingsLoss(Admin admin, Diagnostics diagnostics) {
             Map<String, String> set,
             Collection<String> reset)
             throws Exception {
+        if (affectsRetention(resource, set, reset)) {
+            validate(Map.of(resource, AlterConfigOps.of(set, reset))).all().get();
+        }
         var preview = preview(resource, set, reset);
         if (preview.deletions().isEmpty()) {
             preview.effects()
@@ -72,23 +78,30 @@ public record SettingsLoss(Admin admin, Diagnostics diagnostics) {
                                         value, UnitFormat.duration(Long.parseLong(value)), value));
     }
 
-    /// Validates a change that may affect retention, and returns what it deletes.
+    private static boolean affectsRetention(
+            ConfigResource resource, Map<String, String> set, Collection<String> reset) {
+        return resource.type() != ConfigResource.Type.GROUP
+                && Stream.concat(set.keySet().stream(), reset.stream())
+                        .anyMatch(RecordRetention::isRetentionSetting);
+    }
+
+    /// Asks whether the cluster would accept the changes.
+    public AlterConfigsResult validate(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
+        return admin.incrementalAlterConfigs(changes, new AlterConfigsOptions().validateOnly(true));
+    }
+
+    /// Returns what a change deletes. It must have been [validated][#validate].
     public SettingsPreview preview(
             ConfigResource resource, Map<String, String> set, Collection<String> reset)
             throws Exception {
+        if (!affectsRetention(resource, set, reset)) {
+            return new SettingsPreview(null, Map.of(), List.of(), List.of());
+        }
         // The others may be secrets, and the preview's parameters are in a URL.
         var relevant = new HashMap<>(set);
         relevant.keySet().removeIf(name -> !RecordRetention.isRetentionSetting(name));
         var removed = reset.stream().filter(RecordRetention::isRetentionSetting).toList();
-        if (resource.type() == ConfigResource.Type.GROUP
-                || (relevant.isEmpty() && removed.isEmpty())) {
-            return new SettingsPreview(null, Map.of(), List.of(), List.of());
-        }
-        admin.incrementalAlterConfigs(
-                        Map.of(resource, AlterConfigOps.of(set, reset)),
-                        new AlterConfigsOptions().validateOnly(true))
-                .all()
-                .get();
+
         try {
             return diagnostics.previewSettings(
                     resource, null, SettingsModel.changes(relevant, removed));

@@ -56,7 +56,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record ClusterReader(
         Admin admin, ListenerRegistry registry, ListenerAccess api, ProgressLine progress) {
-    private static final int RESOURCES_PER_REQUEST = 500;
 
     /// The end of a name that no ACL is expected to name.
     private static final String PROBE = "moldau-apply-probe";
@@ -78,7 +77,7 @@ record ClusterReader(
             String objects, Collection<K> keys, Function<List<K>, Map<K, KafkaFuture<V>>> request)
             throws Exception {
         var results = new HashMap<K, KafkaFuture<V>>();
-        for (var batch : batches(keys, RESOURCES_PER_REQUEST)) {
+        for (var batch : batches(keys, Lookups.RESOURCES_PER_REQUEST)) {
             progress.show(
                     "Reading %s %s"
                             .formatted(objects, ProgressLine.bar(results.size(), keys.size())));

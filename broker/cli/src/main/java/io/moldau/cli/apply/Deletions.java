@@ -1,16 +1,21 @@
 package io.moldau.cli.apply;
 
+import io.moldau.broker.admin.model.SettingsModel.SettingsPreview;
 import io.moldau.broker.setting.RecordRetention;
 import io.moldau.cli.admin.SettingsLoss;
 import io.moldau.cli.apply.file.Setup;
+import io.moldau.cli.common.AlterConfigOps;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.endpoint.ListenerPages;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +27,23 @@ import org.jspecify.annotations.NullMarked;
 /// @param warnings a sentence for each loss that needs a confirmation
 @NullMarked
 record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
+    /// The changed settings of one target, which may lower its retention.
+    private record Candidate(
+            Target target, ConfigResource resource, Map<String, String> set, List<String> reset) {
+        static Candidate of(Target target, List<Operation.AlterSetting> settings) {
+            var set = new HashMap<String, String>();
+            var reset = new ArrayList<String>();
+            for (var setting : settings) {
+                if (setting.value() == null) {
+                    reset.add(setting.name());
+                } else {
+                    set.put(setting.name(), setting.value());
+                }
+            }
+            return new Candidate(target, settings.getFirst().resource(), set, reset);
+        }
+    }
+
     /// Asks the cluster about each change of retention. One that it rejects is dropped from the
     /// plan.
     static Deletions of(Plan plan, ClusterReader cluster) throws Exception {
@@ -56,20 +78,18 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
                         .map(Target::name)
                         .toList();
         var configs = cluster.configs(ConfigResource.Type.TOPIC, topics);
-        var loss = new SettingsLoss(cluster.admin(), cluster.api().diagnostics());
-        int done = 0;
+        var candidates = new ArrayList<Candidate>();
         for (var entry : byTarget.entrySet()) {
-            cluster.progress()
-                    .show("Checking retention " + ProgressLine.bar(done++, byTarget.size()));
             var current = configs.get(entry.getValue().getFirst().resource());
             Rejections.of(
                             () -> {
                                 if (current == null || mayLower(current.get(), entry.getValue())) {
-                                    deletions.preview(loss, entry.getKey(), entry.getValue());
+                                    candidates.add(Candidate.of(entry.getKey(), entry.getValue()));
                                 }
                             })
                     .ifPresent(reason -> plan.reject(entry.getKey(), reason));
         }
+        ListenerPages.keepingConnections(() -> deletions.previewAll(candidates, plan, cluster));
         // Each preview assumes that the other settings stay as they are.
         if (deletions.lowersDefaults() && byTarget.size() > 1) {
             deletions.warnings.add(
@@ -83,7 +103,7 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
                 && (target.type() == EntryType.PASSWORD || target.type() == EntryType.ACLS);
     }
 
-    /// A preview takes several requests, which a topic that keeps more does not need.
+    /// A preview takes a request, which a topic that keeps more does not need.
     private static boolean mayLower(Config current, List<Operation.AlterSetting> settings) {
         var after = new HashMap<String, String>();
         for (var setting : settings) {
@@ -102,18 +122,32 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
         }
     }
 
-    private void preview(SettingsLoss loss, Target target, List<Operation.AlterSetting> settings)
+    private void previewAll(List<Candidate> candidates, Plan plan, ClusterReader cluster)
             throws Exception {
-        var set = new HashMap<String, String>();
-        var reset = new ArrayList<String>();
-        for (var setting : settings) {
-            if (setting.value() == null) {
-                reset.add(setting.name());
-            } else {
-                set.put(setting.name(), setting.value());
+        var loss = new SettingsLoss(cluster.admin(), cluster.api().diagnostics());
+        int done = 0;
+        for (var batch : ClusterReader.batches(candidates, Lookups.RESOURCES_PER_REQUEST)) {
+            var changes = new HashMap<ConfigResource, Collection<AlterConfigOp>>();
+            batch.forEach(each ->
+                    changes.put(each.resource(), AlterConfigOps.of(each.set(), each.reset())));
+            var validations = loss.validate(changes).values();
+            for (var each : batch) {
+                cluster.progress()
+                        .show("Checking retention " + ProgressLine.bar(done++, candidates.size()));
+                Rejections.of(
+                                () -> {
+                                    ClusterReader.resultOf(validations, each.resource());
+                                    add(
+                                            each.target(),
+                                            loss.preview(
+                                                    each.resource(), each.set(), each.reset()));
+                                })
+                        .ifPresent(reason -> plan.reject(each.target(), reason));
             }
         }
-        var preview = loss.preview(settings.getFirst().resource(), set, reset);
+    }
+
+    private void add(Target target, SettingsPreview preview) {
         if (!preview.effects().isEmpty() || !preview.deletions().isEmpty()) {
             effects.put(target, preview.effects());
         }

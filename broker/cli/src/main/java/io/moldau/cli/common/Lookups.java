@@ -16,6 +16,9 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 
 /// Describes single resources with the admin client.
 public final class Lookups {
+    /// For a command that reads many topics or settings in several requests.
+    public static final int RESOURCES_PER_REQUEST = 500;
+
     private Lookups() {}
 
     /// Waits for a result. Returns empty if the request fails with one of the `expected` errors.

@@ -6,6 +6,8 @@ import io.moldau.env.HostPort;
 import io.moldau.proto.admin.PageRequest;
 import io.moldau.proto.admin.PageResponse;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
@@ -15,6 +17,9 @@ import org.apache.kafka.common.Node;
 /// Calls the admin API, and reads the pages that require a login, through a node's Kafka listener,
 /// which accepts every kind of credentials that the client can have. Thread-safe.
 public class ListenerPages {
+    private static final ScopedValue<Map<ListenerPages, EnvelopeClient>> KEPT_CLIENTS =
+            ScopedValue.newInstance();
+
     private final Admin admin;
     private final Properties clientProperties;
     private volatile boolean hasResponded;
@@ -22,6 +27,26 @@ public class ListenerPages {
     public ListenerPages(Admin admin, Properties clientProperties) {
         this.admin = admin;
         this.clientProperties = clientProperties;
+    }
+
+    /// Code that sends requests.
+    public interface Requests {
+        void send() throws Exception;
+    }
+
+    /// Lets the requests of this thread share their connections. Otherwise each one connects and
+    /// authenticates.
+    public static void keepingConnections(Requests requests) throws Exception {
+        var clients = new HashMap<ListenerPages, EnvelopeClient>();
+        try {
+            ScopedValue.where(KEPT_CLIENTS, clients)
+                    .call(() -> {
+                        requests.send();
+                        return true;
+                    });
+        } finally {
+            clients.values().forEach(EnvelopeClient::close);
+        }
     }
 
     /// Whether any node has responded, which shows that the client needs no login over HTTP.
@@ -57,8 +82,22 @@ public class ListenerPages {
     }
 
     private PageResponse send(int nodeId, Address address, PageRequest page) {
-        var target = page.getTarget();
+        if (KEPT_CLIENTS.isBound()) {
+            var kept =
+                    KEPT_CLIENTS
+                            .get()
+                            .computeIfAbsent(this, _ -> new EnvelopeClient(clientProperties));
+            return send(kept, nodeId, address, page);
+        }
         try (var client = new EnvelopeClient(clientProperties)) {
+            return send(client, nodeId, address, page);
+        }
+    }
+
+    private static PageResponse send(
+            EnvelopeClient client, int nodeId, Address address, PageRequest page) {
+        var target = page.getTarget();
+        try {
             var broker = address.find();
             if (!client.isMoldau(broker)) {
                 throw new IOException("it is not a node of Moldau");

@@ -34,19 +34,13 @@ public record PartitionReport(
     public static CompletableFuture<List<PartitionReport>> of(
             ReplicaManager replicaManager, String topic, long checkIntervalMs) {
         var parts = new ArrayList<CompletableFuture<Optional<PartitionReport>>>();
-        for (var partition : replicaManager.all()) {
-            if (partition.name().topic().equals(topic)) {
-                Supplier<Optional<PartitionReport>> report =
-                        () -> Optional.of(of(replicaManager, partition, checkIntervalMs));
-                parts.add(partition.shard().query(report, Optional.empty()));
-            }
+        for (var partition : replicaManager.allOf(topic)) {
+            Supplier<Optional<PartitionReport>> report =
+                    () -> Optional.of(of(replicaManager, partition, checkIntervalMs));
+            parts.add(partition.shard().query(report, Optional.empty()));
         }
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(_ ->
-                        parts.stream()
-                                .flatMap(part -> part.join().stream())
-                                .sorted((a, b) -> Integer.compare(a.partition(), b.partition()))
-                                .toList());
+                .thenApply(_ -> parts.stream().flatMap(part -> part.join().stream()).toList());
     }
 
     private static PartitionReport of(

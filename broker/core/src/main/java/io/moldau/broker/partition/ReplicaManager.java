@@ -37,6 +37,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntBiFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -644,6 +645,15 @@ public final class ReplicaManager {
 
     public Collection<Partition> all() {
         return partitions.values();
+    }
+
+    /// Returns this node's replicas of a topic, in partition order.
+    public List<Partition> allOf(String topicName) {
+        var topic = image.topic(topicName);
+        return IntStream.range(0, topic == null ? 0 : topic.partitions().size())
+                .mapToObj(number -> partitions.get(new TopicPartition(topicName, number)))
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     public PartitionIndex index() {

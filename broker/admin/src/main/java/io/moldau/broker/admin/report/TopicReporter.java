@@ -161,10 +161,7 @@ public final class TopicReporter {
 
     /// @param checkIntervalMs `log.retention.check.interval.ms`
     public SegmentsReport segments(String topic, long checkIntervalMs) {
-        long replicas =
-                replicaManager.all().stream()
-                        .filter(each -> each.name().topic().equals(topic))
-                        .count();
+        int replicas = replicaManager.allOf(topic).size();
         var partitions =
                 NodeResults.await(PartitionReport.of(replicaManager, topic, checkIntervalMs));
         return new SegmentsReport(
