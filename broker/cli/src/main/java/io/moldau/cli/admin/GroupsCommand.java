@@ -11,10 +11,12 @@ import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ConnectedCluster;
+import io.moldau.cli.common.GroupOffsets;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
+import io.moldau.cli.endpoint.ListenerPages;
 import io.moldau.cli.text.Table;
 import io.moldau.cli.text.Words;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -69,8 +72,13 @@ public final class GroupsCommand extends CommandGroup {
     }
 
     static ConsumerGroupDescription describe(Admin admin, String name) throws Exception {
+        return describe(new GroupDescriptions(admin, List.of(name)), name);
+    }
+
+    private static ConsumerGroupDescription describe(GroupDescriptions groups, String name)
+            throws Exception {
         try {
-            return admin.describeConsumerGroups(List.of(name)).describedGroups().get(name).get();
+            return groups.consumer(name);
         } catch (ExecutionException failure) {
             throw mapFailure(name, failure);
         }
@@ -115,47 +123,82 @@ public final class GroupsCommand extends CommandGroup {
         @Parameters(paramLabel = "GROUP", arity = "1..*", description = "group ids")
         private List<String> names;
 
+        private final List<Object> json = new ArrayList<>();
+
+        /// The lookups that a part of the groups shares.
+        private record Batch(
+                GroupDescriptions groups, GroupOffsets offsets, LagReader.Consumers consumers) {}
+
         @Override
         protected void run(Admin admin) throws Exception {
-            var json = new ArrayList<Object>();
-            for (var name : names) {
-                var share = ShareGroupReport.find(admin, diagnostics(admin), name);
-                if (share.isPresent()) {
-                    printOmission(share.get().offline(), LAG_UNKNOWN);
-                    if (asJson()) {
-                        json.add(share.get().asObject());
-                    } else {
-                        share.get().print(session());
-                    }
-                    continue;
-                }
-                var streams = StreamsGroupReport.find(admin, name);
-                var group =
-                        streams.isPresent()
-                                ? streams.get().asConsumerGroup()
-                                : describe(admin, name);
-                var offsets = offsets(admin, group);
-                // The offsets of assigned partitions do not expire.
-                var expiry =
-                        offsets.asObjects().stream().allMatch(row -> row.get("member") != null)
-                                ? Optional.<OffsetExpiryNotice>empty()
-                                : OffsetExpiryNotice.of(diagnostics(admin), group);
-                if (asJson()) {
-                    var object = asObject(group, offsets, expiry);
-                    streams.ifPresent(report -> report.addTo(object));
-                    json.add(object);
-                } else {
-                    printText(admin, group, offsets, expiry);
-                    streams.ifPresent(report -> report.print(session()));
-                }
-            }
+            ListenerPages.keepingConnections(() -> describeAll(admin));
             if (asJson()) {
                 printJson(json);
             }
         }
 
-        private Table offsets(Admin admin, ConsumerGroupDescription group) throws Exception {
-            var committed = OffsetLookups.committed(admin, group.groupId());
+        private void describeAll(Admin admin) throws Exception {
+            try (var consumers = new LagReader.Consumers(client().properties(LagReader.SETTINGS))) {
+                for (var part :
+                        names.stream()
+                                .gather(Gatherers.windowFixed(GroupOffsets.GROUPS_MAX))
+                                .toList()) {
+                    var batch =
+                            new Batch(
+                                    new GroupDescriptions(admin, part),
+                                    new GroupOffsets(admin, part),
+                                    consumers);
+                    for (var name : part) {
+                        var share = batch.groups().share(name);
+                        if (share.isPresent()) {
+                            describeShareGroup(
+                                    ShareGroupReport.of(admin, diagnostics(admin), share.get()));
+                        } else {
+                            describeConsumers(admin, batch, name);
+                        }
+                    }
+                }
+            }
+        }
+
+        private void describeShareGroup(ShareGroupReport share) {
+            printOmission(share.offline(), LAG_UNKNOWN);
+            if (asJson()) {
+                json.add(share.asObject());
+            } else {
+                share.print(session());
+            }
+        }
+
+        private void describeConsumers(Admin admin, Batch batch, String name) throws Exception {
+            var described = batch.groups().streams(name);
+            var streams =
+                    described.isPresent()
+                            ? Optional.of(StreamsGroupReport.of(admin, described.get()))
+                            : Optional.<StreamsGroupReport>empty();
+            var group =
+                    streams.isPresent()
+                            ? streams.get().asConsumerGroup()
+                            : describe(batch.groups(), name);
+            var offsets = offsets(admin, batch, group);
+            // The offsets of assigned partitions do not expire.
+            var expiry =
+                    offsets.asObjects().stream().allMatch(row -> row.get("member") != null)
+                            ? Optional.<OffsetExpiryNotice>empty()
+                            : OffsetExpiryNotice.of(diagnostics(admin), group);
+            if (asJson()) {
+                var object = asObject(group, offsets, expiry);
+                streams.ifPresent(report -> report.addTo(object));
+                json.add(object);
+            } else {
+                printText(admin, group, offsets, expiry);
+                streams.ifPresent(report -> report.print(session()));
+            }
+        }
+
+        private Table offsets(Admin admin, Batch batch, ConsumerGroupDescription group)
+                throws Exception {
+            var committed = batch.offsets().committed(group.groupId());
             var owners = new HashMap<TopicPartition, MemberDescription>();
             for (var member : group.members()) {
                 member.assignment().topicPartitions().forEach(owned -> owners.put(owned, member));
@@ -172,8 +215,8 @@ public final class GroupsCommand extends CommandGroup {
             }
 
             var offline = new OfflinePartitions();
-            var starts = OffsetLookups.startOffsets(admin, partitions, offline);
-            var ends = OffsetLookups.endOffsets(admin, partitions, offline);
+            var starts = batch.offsets().starts(partitions, offline);
+            var ends = batch.offsets().ends(partitions, offline);
             printOmission(offline, LAG_UNKNOWN);
             var table =
                     new Table(
@@ -187,7 +230,7 @@ public final class GroupsCommand extends CommandGroup {
                             "client",
                             "lagSeconds");
             var lags = new LagReader(group.groupId(), committed, starts, ends);
-            lags.findUnreadRecords(client().properties(LagReader.SETTINGS))
+            lags.findUnreadRecords(batch.consumers())
                     .ifPresent(reason ->
                             printNotice(
                                     "moldau: The age of the oldest unread record of group %s is unknown for some partitions. %s"

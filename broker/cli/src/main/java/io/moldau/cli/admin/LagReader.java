@@ -24,9 +24,16 @@ import org.jspecify.annotations.Nullable;
 /// Finds a group's [GroupLag]s with the Kafka protocol alone. Offsets show neither the age of the
 /// first unread record nor whether it exists, so that record is fetched.
 final class LagReader {
-    /// One batch per partition is sufficient.
+    /// One batch per partition is sufficient. The consumer then fetches ahead, and a request that
+    /// waits at the end of a log delays the next one.
     static final Map<String, ?> SETTINGS =
-            Map.of("max.partition.fetch.bytes", 1, "auto.offset.reset", "none");
+            Map.of(
+                    "max.partition.fetch.bytes",
+                    1,
+                    "fetch.max.wait.ms",
+                    10,
+                    "auto.offset.reset",
+                    "none");
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -35,6 +42,32 @@ final class LagReader {
 
     /// The partitions whose lag is only estimated from their offsets.
     private final Set<TopicPartition> pending = new HashSet<>();
+
+    /// Creates a consumer when a group needs one, and keeps it for the next group.
+    static final class Consumers implements AutoCloseable {
+        private final Properties settings;
+        private @Nullable KafkaConsumer<byte[], byte[]> current;
+
+        /// @param settings consumer settings; the consumer joins no group
+        Consumers(Properties settings) {
+            this.settings = settings;
+        }
+
+        private KafkaConsumer<byte[], byte[]> get() {
+            if (current == null) {
+                current = ByteClients.consumer(settings);
+            }
+            return current;
+        }
+
+        @Override
+        public void close() {
+            if (current != null) {
+                current.close();
+                current = null;
+            }
+        }
+    }
 
     LagReader(
             String group,
@@ -66,14 +99,15 @@ final class LagReader {
         return lag == null || pending.contains(partition) ? null : (long) lag.seconds();
     }
 
-    /// @param settings consumer settings; the consumer joins no group
     /// @return the reason why some ages remain unknown, as a sentence
-    Optional<String> findUnreadRecords(Properties settings) {
+    Optional<String> findUnreadRecords(Consumers consumers) {
         if (pending.isEmpty()) {
             return Optional.empty();
         }
-        try (var consumer = ByteClients.consumer(settings)) {
+        try {
+            var consumer = consumers.get();
             consumer.assign(pending);
+            consumer.resume(pending);
             pending.forEach(partition -> consumer.seek(partition, lags.get(partition).next()));
             long deadline = System.nanoTime() + TIMEOUT_NANOS;
             while (!pending.isEmpty() && System.nanoTime() - deadline < 0) {
@@ -94,6 +128,10 @@ final class LagReader {
         } catch (KafkaException failure) {
             return Optional.of(
                     "Reading it failed: %s.".formatted(ClusterClient.rootMessage(failure)));
+        } finally {
+            if (!pending.isEmpty()) {
+                consumers.close(); // Its failure must not affect the next group.
+            }
         }
     }
 

@@ -7,7 +7,6 @@ import io.moldau.broker.admin.operation.ResetPlan;
 import io.moldau.cli.common.CliErrors;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
-import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.endpoint.Diagnostics;
 import io.moldau.cli.text.Table;
@@ -27,8 +26,6 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /// The state of a share group, for `groups describe` and `groups explain`.
 ///
@@ -49,21 +46,22 @@ final class ShareGroupReport {
 
     /// Returns empty if there is no share group with this id.
     static Optional<ShareGroupDescription> describe(Admin admin, String groupId) throws Exception {
-        var groups = admin.describeShareGroups(List.of(groupId)).describedGroups();
-        return Lookups.find(
-                groups.get(groupId),
-                GroupIdNotFoundException.class,
-                UnsupportedVersionException.class);
+        return new GroupDescriptions(admin, List.of(groupId)).share(groupId);
     }
 
     /// Returns empty if there is no share group with this id.
     static Optional<ShareGroupReport> find(Admin admin, Diagnostics diagnostics, String groupId)
             throws Exception {
         var group = describe(admin, groupId);
-        if (group.isEmpty()) {
-            return Optional.empty();
-        }
-        var report = new ShareGroupReport(group.get(), offsets(admin, groupId));
+        return group.isEmpty()
+                ? Optional.empty()
+                : Optional.of(of(admin, diagnostics, group.get()));
+    }
+
+    static ShareGroupReport of(Admin admin, Diagnostics diagnostics, ShareGroupDescription group)
+            throws Exception {
+        var groupId = group.groupId();
+        var report = new ShareGroupReport(group, offsets(admin, groupId));
         report.offline.check(admin, report.allPartitions());
         try {
             for (var offset : diagnostics.sharePartitions(groupId)) {
@@ -75,7 +73,7 @@ final class ShareGroupReport {
                     "Records in flight are not shown. "
                             + CliErrors.unwrap(unavailable).getMessage();
         }
-        return Optional.of(report);
+        return report;
     }
 
     /// The value is null for a partition that has no start offset yet.

@@ -31,9 +31,7 @@ import org.apache.kafka.clients.admin.StreamsGroupSubtopologyDescription;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /// What `moldau groups describe` shows of a streams group: its members' tasks, the tasks that wait
@@ -49,20 +47,12 @@ record StreamsGroupReport(
                 new DescribeStreamsGroupsOptions()
                         .includeTopologyDescription(withTopologyDescription);
         var groups = admin.describeStreamsGroups(List.of(groupId), options).describedGroups();
-        return Lookups.find(
-                groups.get(groupId),
-                GroupIdNotFoundException.class,
-                UnsupportedVersionException.class);
+        return GroupDescriptions.find(groups, groupId);
     }
 
-    /// Returns empty if there is no streams group with this id.
-    static Optional<StreamsGroupReport> find(Admin admin, String groupId) throws Exception {
-        var group = describe(admin, groupId, false);
-        if (group.isEmpty()) {
-            return Optional.empty();
-        }
+    static StreamsGroupReport of(Admin admin, StreamsGroupDescription group) throws Exception {
         var counts = new TreeMap<String, Integer>();
-        for (var subtopology : group.get().subtopologies()) {
+        for (var subtopology : group.subtopologies()) {
             inputTopics(subtopology).forEach(name -> counts.put(name, 0));
             subtopology.stateChangelogTopics().keySet().forEach(name -> counts.put(name, 0));
         }
@@ -71,7 +61,7 @@ record StreamsGroupReport(
             Lookups.find(topic.getValue(), UnknownTopicOrPartitionException.class)
                     .ifPresent(found -> counts.put(topic.getKey(), found.partitions().size()));
         }
-        return Optional.of(new StreamsGroupReport(group.get(), counts));
+        return new StreamsGroupReport(group, counts);
     }
 
     private static List<String> inputTopics(StreamsGroupSubtopologyDescription subtopology) {

@@ -12,6 +12,7 @@ import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.QuorumWatch;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
+import io.moldau.cli.endpoint.ListenerPages;
 import io.moldau.cli.text.Table;
 import io.moldau.metadata.BalancerCommand;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -199,36 +201,54 @@ public final class TopicsCommand extends CommandGroup {
                 description = "topic names (default: all topics)")
         private List<String> names = List.of();
 
+        private final List<Object> json = new ArrayList<>();
+
         @Override
         protected void run(Admin admin) throws Exception {
             var selected = names.isEmpty() ? admin.listTopics().names().get() : names;
-            var json = new ArrayList<Object>();
             var topics = describe(admin, selected).values();
             offlineNotice(admin, topics).ifPresent(this::printNotice);
-            for (var topic : topics) {
-                var configs = Lookups.config(admin, ConfigResource.Type.TOPIC, topic.name()).get();
-                var overrides = overrides(configs);
-                var tiers =
-                        Boolean.parseBoolean(
-                                        overrides.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))
-                                ? TierTable.read(
-                                        diagnostics(admin), topic.name(), this::printNotice)
-                                : null;
-                if (asJson()) {
-                    var object = asObject(topic, overrides, durability(configs));
-                    if (tiers != null) {
-                        object.put("tiers", tiers.forJson().asObjects());
+            for (var part :
+                    topics.stream()
+                            .gather(Gatherers.windowFixed(Lookups.RESOURCES_PER_REQUEST))
+                            .toList()) {
+                var configs =
+                        admin.describeConfigs(
+                                        part.stream().map(DescribeTopics::resourceOf).toList())
+                                .values();
+                ListenerPages.keepingConnections(() -> {
+                    for (var topic : part) {
+                        report(admin, topic, configs.get(resourceOf(topic)).get());
                     }
-                    json.add(object);
-                } else {
-                    printText(topic, overrides, durability(configs));
-                    if (tiers != null) {
-                        session().out().print(tiers.asText(session()) + "\n");
-                    }
-                }
+                });
             }
             if (asJson()) {
                 printJson(json);
+            }
+        }
+
+        private static ConfigResource resourceOf(TopicDescription topic) {
+            return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+        }
+
+        private void report(Admin admin, TopicDescription topic, Config configs) throws Exception {
+            var overrides = overrides(configs);
+            var tiers =
+                    Boolean.parseBoolean(
+                                    overrides.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))
+                            ? TierTable.read(diagnostics(admin), topic.name(), this::printNotice)
+                            : null;
+            if (asJson()) {
+                var object = asObject(topic, overrides, durability(configs));
+                if (tiers != null) {
+                    object.put("tiers", tiers.forJson().asObjects());
+                }
+                json.add(object);
+            } else {
+                printText(topic, overrides, durability(configs));
+                if (tiers != null) {
+                    session().out().print(tiers.asText(session()) + "\n");
+                }
             }
         }
 

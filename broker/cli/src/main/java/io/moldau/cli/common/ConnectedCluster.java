@@ -8,7 +8,9 @@ import io.moldau.broker.client.ClusterClient;
 import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +19,8 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -42,6 +46,7 @@ public final class ConnectedCluster implements ManagedCluster, AutoCloseable {
     private final Duration retryTimeout;
     private final Map<Integer, HostPort> addresses = new HashMap<>();
     private final Map<String, Optional<ManagedCluster.Topic>> topics = new HashMap<>();
+    private final Map<String, KafkaFuture<TopicDescription>> requested = new HashMap<>();
     private final Map<String, Integer> coordinators = new HashMap<>();
     private final Map<String, Set<String>> topicsByShareGroup = new HashMap<>();
     private @Nullable String clusterId;
@@ -69,10 +74,22 @@ public final class ConnectedCluster implements ManagedCluster, AutoCloseable {
         return topics.computeIfAbsent(name, this::describe).orElse(null);
     }
 
+    @Override
+    public void prefetchTopics(Collection<String> names) {
+        var missing =
+                names.stream()
+                        .filter(name -> !topics.containsKey(name) && !requested.containsKey(name))
+                        .collect(Collectors.toSet());
+        if (!missing.isEmpty()) {
+            requested.putAll(admin.describeTopics(missing).topicNameValues());
+        }
+    }
+
     private Optional<ManagedCluster.Topic> describe(String name) {
+        prefetchTopics(List.of(name));
         return await(() ->
                         Lookups.find(
-                                Lookups.topic(admin, name),
+                                Objects.requireNonNull(requested.remove(name)),
                                 UnknownTopicOrPartitionException.class,
                                 InvalidTopicException.class))
                 .map(topic ->
@@ -189,6 +206,7 @@ public final class ConnectedCluster implements ManagedCluster, AutoCloseable {
     @Override
     public void refresh() {
         topics.clear();
+        requested.clear();
         coordinators.clear();
     }
 

@@ -93,11 +93,13 @@ public final class OffsetLookups {
     /// Returns the offsets that a consumer group has committed.
     public static Map<TopicPartition, OffsetAndMetadata> committed(Admin admin, String group)
             throws Exception {
-        var offsets =
-                new HashMap<>(
-                        admin.listConsumerGroupOffsets(group)
-                                .partitionsToOffsetAndMetadata()
-                                .get());
+        return withoutAbsent(
+                admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get());
+    }
+
+    static Map<TopicPartition, OffsetAndMetadata> withoutAbsent(
+            Map<TopicPartition, OffsetAndMetadata> listed) {
+        var offsets = new HashMap<>(listed);
         offsets.values().removeIf(Objects::isNull);
         return offsets;
     }

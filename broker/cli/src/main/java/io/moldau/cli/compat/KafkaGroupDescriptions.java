@@ -1,6 +1,7 @@
 package io.moldau.cli.compat;
 
 import io.moldau.cli.common.CliSession;
+import io.moldau.cli.common.GroupOffsets;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.text.PaddedColumns;
@@ -15,6 +16,7 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberAssignment;
@@ -52,14 +54,21 @@ final class KafkaGroupDescriptions {
     }
 
     void print(List<String> names) throws Exception {
-        for (var group : new TreeMap<>(admin.describeConsumerGroups(names).all().get()).values()) {
-            warnOfState(group);
-            if (args.has("--members")) {
-                printMembers(group);
-            } else if (args.has("--state")) {
-                printState(group);
-            } else {
-                printOffsets(group);
+        var groups = new TreeMap<>(admin.describeConsumerGroups(names).all().get()).values();
+        for (var part :
+                groups.stream().gather(Gatherers.windowFixed(GroupOffsets.GROUPS_MAX)).toList()) {
+            var offsets =
+                    new GroupOffsets(
+                            admin, part.stream().map(ConsumerGroupDescription::groupId).toList());
+            for (var group : part) {
+                warnOfState(group);
+                if (args.has("--members")) {
+                    printMembers(group);
+                } else if (args.has("--state")) {
+                    printState(group);
+                } else {
+                    printOffsets(group, offsetRows(group, offsets));
+                }
             }
         }
     }
@@ -79,8 +88,7 @@ final class KafkaGroupDescriptions {
         }
     }
 
-    private void printOffsets(ConsumerGroupDescription group) throws Exception {
-        var rows = offsetRows(group);
+    private void printOffsets(ConsumerGroupDescription group, List<OffsetRow> rows) {
         if (rows.isEmpty()) {
             return;
         }
@@ -113,8 +121,9 @@ final class KafkaGroupDescriptions {
     }
 
     /// The partitions of the members, largest assignment first, and then the unassigned ones.
-    private List<OffsetRow> offsetRows(ConsumerGroupDescription group) throws Exception {
-        var committed = OffsetLookups.committed(admin, group.groupId());
+    private List<OffsetRow> offsetRows(ConsumerGroupDescription group, GroupOffsets offsets)
+            throws Exception {
+        var committed = offsets.committed(group.groupId());
         var owners = new LinkedHashMap<TopicPartition, Optional<MemberDescription>>();
         group.members().stream()
                 .sorted(Comparator.comparingInt(member -> -partitionCount(member)))
@@ -124,7 +133,7 @@ final class KafkaGroupDescriptions {
         sorted(committed.keySet())
                 .forEach(partition -> owners.putIfAbsent(partition, Optional.empty()));
         var offline = new OfflinePartitions();
-        var ends = OffsetLookups.endOffsets(admin, owners.keySet(), offline);
+        var ends = offsets.ends(owners.keySet(), offline);
         if (!offline.isEmpty()) {
             session.err().println("moldau: " + offline.message());
         }

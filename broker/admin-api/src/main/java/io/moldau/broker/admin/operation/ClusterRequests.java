@@ -120,6 +120,7 @@ public record ClusterRequests(ManagedCluster cluster) {
         var pending = List.copyOf(partitions);
         while (true) {
             pending.forEach(results.failures()::remove);
+            cluster.prefetchTopics(pending.stream().map(TopicPartition::topic).toList());
             pending.stream()
                     .collect(Collectors.groupingBy(this::leader))
                     .forEach((leader, led) -> send(leader, led, request, results));

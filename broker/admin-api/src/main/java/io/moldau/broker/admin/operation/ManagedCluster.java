@@ -1,6 +1,7 @@
 package io.moldau.broker.admin.operation;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -25,6 +26,9 @@ public interface ManagedCluster {
 
     /// Returns null if there is no such topic.
     @Nullable Topic topic(String name);
+
+    /// Announces calls of [#topic], so that one request can serve them.
+    default void prefetchTopics(Collection<String> names) {}
 
     int coordinator(String group);
 

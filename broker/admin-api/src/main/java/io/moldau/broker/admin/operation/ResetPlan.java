@@ -2,6 +2,7 @@ package io.moldau.broker.admin.operation;
 
 import io.moldau.broker.admin.model.GroupModel.OffsetChange;
 import io.moldau.broker.admin.model.GroupModel.OffsetSnapshot;
+import io.moldau.broker.admin.model.GroupModel.PartitionOffset;
 import io.moldau.broker.admin.model.OffsetTarget;
 import io.moldau.broker.admin.route.ApiException;
 import java.time.Instant;
@@ -76,7 +77,11 @@ public record ResetPlan(
             List<OffsetSnapshot> history,
             long atMs) {
         var earlier = new HashMap<TopicPartition, Long>();
-        for (var each : snapshotAt(history, atMs).offsets()) {
+        var offsets = snapshotAt(history, atMs).offsets();
+        if (selected.isEmpty()) {
+            cluster.prefetchTopics(offsets.stream().map(PartitionOffset::topic).toList());
+        }
+        for (var each : offsets) {
             var partition = new TopicPartition(each.topic(), each.partition());
             var topic =
                     selected.isEmpty() || selected.contains(partition)
