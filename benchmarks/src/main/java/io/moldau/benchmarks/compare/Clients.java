@@ -138,7 +138,7 @@ public final class Clients implements AutoCloseable {
                 () -> admin.listOffsets(latest).all().get().size() == latest.size());
     }
 
-    void alterTopic(String topic, String name, String value, AlterConfigOp.OpType type)
+    public void alterTopic(String topic, String name, String value, AlterConfigOp.OpType type)
             throws ExecutionException, InterruptedException {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         var change = new AlterConfigOp(new ConfigEntry(name, value), type);
@@ -209,7 +209,7 @@ public final class Clients implements AutoCloseable {
     }
 
     /// Reads the consumer's partitions up to their current end and returns the number of records.
-    static long readToEnd(
+    public static long readToEnd(
             KafkaConsumer<byte[], byte[]> consumer, Consumer<ConsumerRecord<byte[], byte[]>> action)
             throws TimeoutException {
         var ends = consumer.endOffsets(consumer.assignment());

@@ -22,7 +22,7 @@ public final class RecordSender {
         this(clients, recordBytes, Map.of());
     }
 
-    RecordSender(Clients clients, int recordBytes, Map<String, ?> producerSettings) {
+    public RecordSender(Clients clients, int recordBytes, Map<String, ?> producerSettings) {
         this(clients.producer(producerSettings), values(recordBytes));
     }
 

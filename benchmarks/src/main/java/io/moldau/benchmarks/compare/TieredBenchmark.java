@@ -94,7 +94,8 @@ public final class TieredBenchmark implements Callable<Integer> {
         }
     }
 
-    private static Map<String, String> kafkaSettings(Path store) {
+    /// Returns the settings of a Kafka whose store is a directory.
+    public static Map<String, String> kafkaSettings(Path store) {
         return Map.of(
                 "remote.log.storage.system.enable", "true",
                 "remote.log.storage.manager.class.name",

@@ -15,6 +15,10 @@ final class Suites {
         // Producing and consuming with the commands.
 
         // Copying and storing records.
+        suites.add(new Suite("links", LinkCases.cases()));
+        suites.add(new Suite("standby", StandbyCases.cases()));
+        suites.add(new Suite("store", StoreCases.cases()));
+        suites.add(new Suite("import", ImportCases.cases()));
 
         // Administration.
         suites.add(ApplyCases.suite());
