@@ -9,6 +9,7 @@ import io.moldau.broker.objectstore.deadline.BlockingCalls.StalledException;
 import io.moldau.broker.objectstore.location.ObjectKeys;
 import io.moldau.env.FailureCauses;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -150,9 +151,11 @@ final class FileStore implements ObjectStore {
 
     private static void write(Call call, Path file, ObjectContent content) throws IOException {
         long size = content.sizeBytes();
-        var chunk = ByteBuffer.allocate((int) Math.min(size, CHUNK_BYTES));
-        try (var channel =
-                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        try (var arena = Arena.ofConfined();
+                var channel =
+                        FileChannel.open(
+                                file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            var chunk = newChunk(arena, size);
             for (long position = 0; position < size; position += chunk.limit()) {
                 chunk.clear().limit((int) Math.min(size - position, CHUNK_BYTES));
                 long start = position;
@@ -164,6 +167,11 @@ final class FileStore implements ObjectStore {
             call.allow(1 + size / SYNC_BYTES_PER_TIMEOUT);
             channel.force(true);
         }
+    }
+
+    /// A channel would copy a heap buffer once more.
+    private static ByteBuffer newChunk(Arena arena, long totalBytes) {
+        return arena.allocate(Math.min(totalBytes, CHUNK_BYTES)).asByteBuffer();
     }
 
     /// Repeats if a concurrent deletion removes the new directory while it is still empty.
@@ -184,8 +192,9 @@ final class FileStore implements ObjectStore {
     /// Reads through its own buffer, because a hung read may complete after the caller has left.
     private ByteBuffer fill(Call call, Path file, long position, ByteBuffer target)
             throws IOException {
-        var chunk = ByteBuffer.allocate(Math.min(target.remaining(), CHUNK_BYTES));
-        try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
+        try (var arena = Arena.ofConfined();
+                var channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            var chunk = newChunk(arena, target.remaining());
             while (target.hasRemaining()) {
                 chunk.clear().limit(Math.min(target.remaining(), CHUNK_BYTES));
                 if (channel.read(chunk, position + target.position()) < 0) {

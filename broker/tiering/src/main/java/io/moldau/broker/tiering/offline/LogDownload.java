@@ -197,7 +197,7 @@ public final class LogDownload {
     /// Returns the chunk without the batches below the log's start offset, which were deleted.
     private ByteBuffer read(RemoteSegment segment, Chunk chunk) throws IOException {
         if (buffer.capacity() < chunk.getSizeBytes()) {
-            buffer = ByteBuffer.allocate(chunk.getSizeBytes());
+            buffer = ByteBuffer.allocateDirect(chunk.getSizeBytes());
         }
         reader.readChunk(log, segment, chunk, buffer.clear().limit(chunk.getSizeBytes()));
         int at = 0;
