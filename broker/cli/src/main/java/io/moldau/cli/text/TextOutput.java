@@ -53,15 +53,34 @@ public final class TextOutput extends PrintStream {
 
     @Override
     public void print(String text) {
-        var rendered = new StringBuilder();
-        String.valueOf(text).codePoints().forEach(c -> render(c, rendered));
-        target.writeBytes(rendered.toString().getBytes(StandardCharsets.UTF_8));
+        target.writeBytes(render(String.valueOf(text)).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String render(String text) {
+        int plainEnd = 0;
+        while (plainEnd < text.length() && isPlain(text.charAt(plainEnd))) {
+            plainEnd++;
+        }
+        if (plainEnd == text.length()) {
+            return text;
+        }
+        var rendered = new StringBuilder().append(text, 0, plainEnd);
+        text.substring(plainEnd).codePoints().forEach(c -> render(c, rendered));
+        return rendered.toString();
+    }
+
+    private static boolean isPlain(char c) {
+        return !isReplaced(c) && !Character.isSurrogate(c);
+    }
+
+    private static boolean isReplaced(int c) {
+        return ControlCharacters.contains(c) && c != '\n' && c != '\t';
     }
 
     private static void render(int c, StringBuilder rendered) {
         if (c >= FIRST_MARKER && c < FIRST_MARKER + STYLES.size()) {
             rendered.append("\u001b[").append(STYLES.get(c - FIRST_MARKER).parameter).append('m');
-        } else if (c != '\n' && c != '\t' && ControlCharacters.contains(c)) {
+        } else if (isReplaced(c)) {
             rendered.append(ControlCharacters.REPLACEMENT);
         } else {
             rendered.appendCodePoint(c);

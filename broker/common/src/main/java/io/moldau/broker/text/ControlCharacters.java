@@ -16,11 +16,13 @@ public final class ControlCharacters {
 
     /// Replaces each of them. The length of the text does not change.
     public static String replace(String text) {
-        if (text.chars().noneMatch(ControlCharacters::contains)) {
-            return text;
+        char[] replaced = null;
+        for (int i = 0; i < text.length(); i++) {
+            if (contains(text.charAt(i))) {
+                replaced = replaced == null ? text.toCharArray() : replaced;
+                replaced[i] = REPLACEMENT;
+            }
         }
-        var replaced = new StringBuilder(text.length());
-        text.chars().forEach(c -> replaced.append(contains(c) ? REPLACEMENT : (char) c));
-        return replaced.toString();
+        return replaced == null ? text : new String(replaced);
     }
 }
