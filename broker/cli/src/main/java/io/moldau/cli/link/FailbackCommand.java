@@ -4,6 +4,7 @@ import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.broker.text.ShellWords;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.DurationConverter;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Failback;
@@ -104,6 +105,7 @@ final class FailbackCommand extends NamedLinkCommand {
         cluster.onBegun("failback");
         var line = new ProgressLine(session());
         long healthyAtNanos = System.nanoTime();
+        var poller = Poller.following(POLL_INTERVAL);
         try {
             for (var progress = cluster.progress(name());
                     !isComplete(progress.link(), epoch);
@@ -123,7 +125,7 @@ final class FailbackCommand extends NamedLinkCommand {
                     throw incomplete(problem.isEmpty() ? "the link is paused" : problem);
                 }
                 line.show(problem.isEmpty() ? progressOf(progress, isCopying) : problem);
-                Thread.sleep(POLL_INTERVAL);
+                poller.awaitNext();
             }
         } finally {
             line.clear();

@@ -7,6 +7,7 @@ import io.moldau.broker.link.report.LinkCondition;
 import io.moldau.broker.link.report.LinkProgress;
 import io.moldau.broker.link.report.PairStatus;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Table;
 import io.moldau.env.UnitFormat;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,8 +30,8 @@ final class LinkStatusCommand extends NamedLinkCommand {
     private static final int BAR_WIDTH = 30;
 
     /// A link whose source keeps taking writes always has some lag. It has caught up if the lag is
-    /// small in this many consecutive polls.
-    private static final int CURRENT_POLLS_MIN = 6;
+    /// small for this time.
+    private static final long CURRENT_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2_500);
 
     private static final long CURRENT_SECONDS_MAX = 2;
     private static final int CURRENT_PERCENT_MIN = 90;
@@ -44,12 +46,14 @@ final class LinkStatusCommand extends NamedLinkCommand {
     void run(LinkClient cluster) throws Exception {
         var summary = cluster.progress(name());
         var progress = new ProgressLine(session());
-        int currentPolls = 0;
+        var poller = Poller.following(POLL_INTERVAL);
+        long behindAtNanos = System.nanoTime();
         while (waits && !needsOperator(summary)) {
-            currentPolls = isCurrent(summary) ? currentPolls + 1 : 0;
+            boolean isCurrent = isCurrent(summary);
+            behindAtNanos = isCurrent ? behindAtNanos : System.nanoTime();
             if (summary.condition() == LinkCondition.PRIMARY
-                    || currentPolls >= CURRENT_POLLS_MIN
-                    || (currentPolls > 0 && summary.percent() == 100)) {
+                    || System.nanoTime() - behindAtNanos >= CURRENT_NANOS_MIN
+                    || (isCurrent && summary.percent() == 100)) {
                 var response = cluster.awaitCopies(name());
                 summary = LinkClient.progressIn(response);
                 if (response.getWaitingFor().isEmpty()) {
@@ -60,7 +64,7 @@ final class LinkStatusCommand extends NamedLinkCommand {
                 var problems = summary.problems();
                 progress.show(problems.isEmpty() ? progressOf(summary) : problems.getFirst());
             }
-            Thread.sleep(POLL_INTERVAL);
+            poller.awaitNext();
             summary = cluster.progress(name());
         }
         progress.clear();

@@ -22,6 +22,16 @@ class PollerTest {
     }
 
     @Test
+    void theIntervalOfAFollowerGrowsWithTheWait() {
+        var poller = Poller.following(Duration.ofMillis(500));
+
+        assertThat(poller.intervalAfter(Duration.ZERO)).hasMillis(20);
+        assertThat(poller.intervalAfter(Duration.ofSeconds(1))).hasMillis(100);
+        assertThat(poller.intervalAfter(Duration.ofHours(1))).hasMillis(500);
+        assertThat(poller.isLastAttempt()).isFalse();
+    }
+
+    @Test
     void theLongestTimeoutDoesNotOverflow() throws InterruptedException {
         var poller = new Poller(Duration.ZERO, Double.MAX_VALUE);
 

@@ -3,6 +3,7 @@ package io.moldau.cli.backup;
 import io.moldau.broker.backup.format.BackupKeys;
 import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.env.UnitFormat;
 import io.moldau.proto.backup.Backup;
@@ -109,6 +110,7 @@ final class CreateBackupCommand extends ClusterBackupCommand {
             throws InterruptedException {
         long afterNumber = 0;
         var shown = Failure.getDefaultInstance();
+        var poller = Poller.following(POLL_INTERVAL);
         while (true) {
             var listing = client.listAfter(afterNumber);
             var state = listing.getState();
@@ -154,7 +156,7 @@ final class CreateBackupCommand extends ClusterBackupCommand {
                                 .orElse(afterNumber);
                 progress.show(BackupText.backupProgress(state));
             }
-            Thread.sleep(POLL_INTERVAL);
+            poller.awaitNext();
         }
     }
 }

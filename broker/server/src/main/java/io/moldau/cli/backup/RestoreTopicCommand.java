@@ -3,6 +3,7 @@ package io.moldau.cli.backup;
 import io.moldau.cli.backup.client.BackupClient;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.OffsetArguments;
+import io.moldau.cli.common.Poller;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.cli.text.Words;
 import io.moldau.proto.backup.BackupCall;
@@ -116,6 +117,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
     private String awaitEnd(BackupClient client, Restore restore, ProgressLine progress)
             throws InterruptedException {
         var shown = new HashSet<String>();
+        var poller = Poller.following(POLL_INTERVAL);
         while (true) {
             var listing = client.listAfter(Long.MAX_VALUE);
             var state = listing.getState();
@@ -133,7 +135,7 @@ final class RestoreTopicCommand extends ClusterBackupCommand {
                 }
             }
             progress.show(BackupText.restoreProgress(listing));
-            Thread.sleep(POLL_INTERVAL);
+            poller.awaitNext();
         }
     }
 
