@@ -17,6 +17,7 @@ import io.moldau.broker.tiering.TieringFailure;
 import io.moldau.broker.tiering.UploadSlots;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.CutListener;
+import io.moldau.metadata.ImageListener;
 import io.moldau.metadata.OffsetCapture;
 import io.moldau.proto.backup.Backup;
 import io.moldau.proto.backup.BackupChange;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,7 +40,7 @@ import java.util.stream.Stream;
 /// The operations only submit a command. Their progress and results are in the metadata
 /// ([io.moldau.metadata.backup.Backups]). A future fails with a [BackupException], another
 /// `IOException` of the store, or an `ApiException` that has the quorum's reason.
-public final class BackupService implements CutListener, AutoCloseable {
+public final class BackupService implements CutListener, ImageListener, AutoCloseable {
     private final BackupContext context;
     private final UploadSlots slots;
     private final BackupRunner backups;
@@ -53,7 +55,8 @@ public final class BackupService implements CutListener, AutoCloseable {
     private volatile boolean isStarted;
     private volatile boolean isClosed;
 
-    /// The caller must register this as the [CutListener]. Nothing else runs until [#start()].
+    /// The caller must register this as the [CutListener], and should as an [ImageListener].
+    /// Nothing else runs until [#start()].
     public BackupService(BackupContext context) {
         var options = context.options();
         this.context = context;
@@ -83,15 +86,34 @@ public final class BackupService implements CutListener, AutoCloseable {
         if (isClosed) {
             return -1;
         }
-        var known = context.metadata().image().backups();
+        var options = context.options();
+        return isBusy(context.metadata().image()) ? options.tickMs() : options.slowTickMs();
+    }
+
+    private static boolean isBusy(ClusterImage image) {
+        var known = image.backups();
         var newest = known.byNumber().isEmpty() ? null : known.byNumber().lastEntry();
-        boolean isBusy =
-                known.state().hasRequest()
-                        || known.state().hasRestore()
-                        || known.state().getInheritancesCount() > 0
-                        || (newest != null
-                                && newest.getValue().getState() == Backup.State.PUBLISHING);
-        return isBusy ? context.options().tickMs() : context.options().slowTickMs();
+        return known.state().hasRequest()
+                || known.state().hasRestore()
+                || known.state().getInheritancesCount() > 0
+                || (newest != null && newest.getValue().getState() == Backup.State.PUBLISHING);
+    }
+
+    /// When work begins, ticks until the slow timers of [#start()] have noticed it.
+    @Override
+    public void onImageChanged(ClusterImage before, ClusterImage after) {
+        if (!isStarted || !isBusy(after) || isBusy(before)) {
+            return;
+        }
+        var options = context.options();
+        long endMs = context.clock().monotonicMs() + options.slowTickMs();
+        LongSupplier delayMs = () -> context.clock().monotonicMs() < endMs ? options.tickMs() : -1;
+        for (var shard : context.replicas().shards().all()) {
+            shard.offer(() -> {
+                tick();
+                shard.repeat(delayMs, this::tick);
+            });
+        }
     }
 
     /// No shard waits for another, or repeats its work.

@@ -84,6 +84,7 @@ record BackupSubsystem(
                         new SecureRandom()::nextLong);
         var service = node.components().add(new BackupService(context));
         node.quorum().onCut(service);
+        node.quorum().onPublished(service);
         return new BackupSubsystem(node, service, context, owner, node.expectsRestore());
     }
 
