@@ -55,6 +55,11 @@ public final class Pairs {
                         && pair.getFailback().getPhase() != Failback.Phase.COMPLETE);
     }
 
+    /// Returns true if somebody waits for a cut that the standby has not stored yet.
+    public static boolean isCutRequested(Link link) {
+        return link.getCut().getServedRequests() < link.getCutRequests();
+    }
+
     /// Returns true if `peer` is a later state than the one that `pair` knows. Messages can
     /// overtake each other, but a cluster passes through the roles of an epoch in one order.
     public static boolean isNewerThanKnown(Pair pair, PairState peer) {

@@ -116,7 +116,7 @@ public final class LinkManager implements ImageListener, AutoCloseable {
         updateRewinds(image);
     }
 
-    /// Progress reports change only the topics and wake no thread.
+    /// Progress reports change only the topics, and wake only a controller that waits for them.
     @Override
     @SuppressWarnings("ReferenceEquality") // Images share their unchanged parts.
     public void onImageChanged(ClusterImage before, ClusterImage after) {
@@ -127,6 +127,19 @@ public final class LinkManager implements ImageListener, AutoCloseable {
         if (before.links().rewinds() != after.links().rewinds()) {
             updateRewinds(after);
         }
+        if (before.links().topics() != after.links().topics()
+                || before.links().rewinds() != after.links().rewinds()) {
+            wakeWaitingControllers(after.links().links());
+        }
+    }
+
+    private synchronized void wakeWaitingControllers(Map<String, Link> links) {
+        running.forEach((name, each) -> {
+            var current = links.get(name);
+            if (current != null && LinkController.awaitsReports(current)) {
+                each.controller.wake();
+            }
+        });
     }
 
     /// A replica may have to truncate its log after the link was deleted.

@@ -43,9 +43,6 @@ public final class LinkWorker implements Runnable {
     private static final long TICK_MS = 100;
     private static final long CUTOVER_TICK_MS = 25;
 
-    /// The interval grows by a millisecond per partition, which bounds the load on the quorum.
-    private static final long REPORT_INTERVAL_MS = 1_000;
-
     /// Keeps a command below the size limit of the quorum even if each entry describes a problem.
     private static final int REPORT_ENTRIES_MAX = 1_000;
 
@@ -59,6 +56,7 @@ public final class LinkWorker implements Runnable {
     private final LinkContext link;
     private final ReplicaManager replicaManager;
     private final BiConsumer<ClusterImage, Link> promoter;
+    private final ReportSchedule reports;
     private final Signal signal = new Signal();
     private final LongAdder copiedBytes = new LongAdder();
     private final Map<TopicPartition, PartitionTask> tasks = new ConcurrentHashMap<>();
@@ -70,7 +68,6 @@ public final class LinkWorker implements Runnable {
     private boolean wasPaused;
     private CompletableFuture<?> report = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> endsReport = CompletableFuture.completedFuture(null);
-    private long reportedAtMs;
 
     /// @param promoter takes this node's next steps of a forced promotion
     public LinkWorker(
@@ -80,7 +77,7 @@ public final class LinkWorker implements Runnable {
         this.promoter = promoter;
         this.link = link;
         this.replicaManager = replicaManager;
-        this.reportedAtMs = link.nowMs();
+        this.reports = new ReportSchedule(link.nowMs());
     }
 
     @Override
@@ -133,10 +130,27 @@ public final class LinkWorker implements Runnable {
         }
         if (report.isDone()
                 && (current.hasCutover()
-                        || nowMs - reportedAtMs >= REPORT_INTERVAL_MS + tasks.size())) {
-            reportedAtMs = nowMs;
+                        || reports.takeTurn(
+                                nowMs, tasks.size(), () -> hasJustCaughtUp(current, image)))) {
             reportProgress();
         }
+    }
+
+    /// Returns true if no partition has lag, and the reports do not show that yet.
+    private boolean hasJustCaughtUp(Link current, ClusterImage image) {
+        long nowMs = link.nowMs();
+        boolean isNews = false;
+        for (var task : tasks.values()) {
+            var topic = image.links().topic(task.name().topic());
+            if (topic == null || !task.progress.hasCaughtUp(nowMs)) {
+                return false;
+            }
+            isNews |=
+                    task.progress.isAheadOf(
+                            Links.progressOf(topic, task.name().partition()),
+                            Pairs.isCutRequested(current));
+        }
+        return isNews;
     }
 
     private void updateTasks(Link current, ClusterImage image) {

@@ -1,5 +1,6 @@
 package io.moldau.broker.link.copy;
 
+import io.moldau.metadata.link.Links;
 import io.moldau.proto.link.Progress;
 
 /// Derives the lag and the catch-up rate of a partition from its offsets. Thread-safe.
@@ -158,6 +159,19 @@ final class ProgressTracker {
     /// Returns true if the origin's end offset has just been read.
     synchronized boolean isLagKnown(long nowMs) {
         return progress.getKnown() && isObserving && nowMs - observedAtMs <= OUTDATED_AFTER_MS;
+    }
+
+    synchronized boolean hasCaughtUp(long nowMs) {
+        return isLagKnown(nowMs) && Links.lagOf(current()) == 0;
+    }
+
+    /// Returns true if `stored` shows a lag or none that is known, or, if `comparesOffsets`, fewer
+    /// records. Under a steady load, the last is nearly always the case.
+    synchronized boolean isAheadOf(Progress stored, boolean comparesOffsets) {
+        return !stored.getKnown()
+                || stored.getOutdated()
+                || Links.lagOf(stored) > 0
+                || (comparesOffsets && stored.getCopiedOffset() < progress.getCopiedOffset());
     }
 
     /// Returns the progress with its age, or `stored` if only the age has changed.

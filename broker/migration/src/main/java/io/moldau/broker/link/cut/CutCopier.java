@@ -6,6 +6,7 @@ import io.moldau.broker.link.source.SourceCluster;
 import io.moldau.broker.text.NameLists;
 import io.moldau.metadata.link.Cuts;
 import io.moldau.metadata.link.Links;
+import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Cut;
 import io.moldau.proto.link.CutPart;
 import io.moldau.proto.link.CutRequest;
@@ -135,7 +136,7 @@ public final class CutCopier {
     }
 
     private boolean needsRenewal(Link current) {
-        return current.getCut().getServedRequests() < current.getCutRequests()
+        return Pairs.isCutRequested(current)
                 || Math.abs(link.clock().wallMs() - current.getCut().getTimeMs()) >= RENEWAL_MS;
     }
 

@@ -363,6 +363,13 @@ public final class LinkController implements Runnable {
         }
     }
 
+    /// Returns true if the next step may wait only for a report of the leaders or the replicas.
+    public static boolean awaitsReports(Link current) {
+        return Pairs.is(current, PairRole.PROMOTING)
+                || Pairs.isFailingBack(current)
+                || Pairs.isCutRequested(current);
+    }
+
     /// Makes the controller apply a metadata change at once. Thread-safe.
     public void wake() {
         abortForCutover();

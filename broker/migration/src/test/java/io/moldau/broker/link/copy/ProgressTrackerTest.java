@@ -60,6 +60,23 @@ class ProgressTrackerTest {
     }
 
     @Test
+    void laterOffsetsWithoutLagAreNewsOnlyForThoseWhoWaitForThem() {
+        update(1, 5, 10);
+        var behind = tracker.current();
+        assertThat(tracker.hasCaughtUp(HOUR_MS)).isFalse();
+        update(1, 10, 10);
+        var caughtUp = tracker.current();
+
+        update(1, 20, 20);
+
+        assertThat(tracker.hasCaughtUp(HOUR_MS)).isTrue();
+        assertThat(tracker.isAheadOf(behind, false)).isTrue();
+        assertThat(tracker.isAheadOf(caughtUp, false)).isFalse();
+        assertThat(tracker.isAheadOf(caughtUp, true)).isTrue();
+        assertThat(tracker.isAheadOf(tracker.current(), true)).isFalse();
+    }
+
+    @Test
     void partitionThatWaitsForFollowersKeepsItsProblemAndKnowsItsLag() {
         update(1, 10, 10);
         tracker.onWaiting("followers", 2 * HOUR_MS);
