@@ -3,19 +3,22 @@ package io.moldau.broker.text;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Serializes maps, iterables, numbers and booleans as single-line JSON. Any other value becomes a
 /// string, and a number that is not finite becomes `null`.
 ///
-/// It uses Jackson's streaming generator. `ObjectMapper` would load several hundred classes at the
-/// start of each command.
+/// [JsonOutput] writes the values, because creating a generator of Jackson takes longer than
+/// writing a record. `ObjectMapper` would load several hundred classes at the start of each
+/// command.
 public final class Json {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE).build();
@@ -24,7 +27,13 @@ public final class Json {
 
     /// Returns text that can be encoded as UTF-8 and contains no [ControlCharacters].
     public static String of(@Nullable Object value) {
-        return generate(out -> write(out, value));
+        var bytes = new ByteArrayOutputStream();
+        try {
+            new JsonOutput(bytes).value(value).drain();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot serialize a value as JSON", e);
+        }
+        return bytes.toString(StandardCharsets.UTF_8);
     }
 
     /// Writes one JSON value.
@@ -46,74 +55,32 @@ public final class Json {
 
     /// Like [#of], without the whole text in memory. The value must not change.
     public static TextContent content(@Nullable Object value) {
-        return out -> {
-            try (var generator = FACTORY.createGenerator(new EscapingWriter(out))) {
-                write(generator, value);
-            }
-        };
+        return out -> new JsonOutput(new Decoding(out)).value(value).drain();
     }
 
-    /// Applies [#escapeUnprintable] to each piece, which may end inside a surrogate pair.
-    private static final class EscapingWriter extends Writer {
+    /// Each write must have whole characters.
+    private static final class Decoding extends OutputStream {
         private final Writer out;
-        private String held = "";
 
-        EscapingWriter(Writer out) {
+        Decoding(Writer out) {
             this.out = out;
         }
 
         @Override
-        public void write(char[] chars, int offset, int length) throws IOException {
-            if (length == 0 || (held.isEmpty() && isPrintableAscii(chars, offset, length))) {
-                out.write(chars, offset, length);
-                return;
-            }
-            int end = Character.isHighSurrogate(chars[offset + length - 1]) ? length - 1 : length;
-            out.write(escapeUnprintable(held.concat(new String(chars, offset, end))));
-            held = new String(chars, offset + end, length - end);
-        }
-
-        /// The generator has escaped the characters below the space.
-        private static boolean isPrintableAscii(char[] chars, int offset, int length) {
-            int bits = 0;
-            for (int i = offset; i < offset + length; i++) {
-                bits |= chars[i] + 1;
-            }
-            return bits < 0x80;
+        public void write(int b) throws IOException {
+            out.write(b);
         }
 
         @Override
-        public void flush() {}
-
-        /// Nothing is held, because JSON does not end inside a string.
-        @Override
-        public void close() {}
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(new String(bytes, offset, length, StandardCharsets.UTF_8));
+        }
     }
 
-    private static void write(JsonGenerator out, @Nullable Object value) throws IOException {
-        switch (value) {
-            case null -> out.writeNull();
-            case Boolean bool -> out.writeBoolean(bool);
-            case Double number when !Double.isFinite(number) -> out.writeNull();
-            case Float number when !Float.isFinite(number) -> out.writeNull();
-            case Number number -> out.writeNumber(number.toString());
-            case Map<?, ?> map -> {
-                out.writeStartObject();
-                for (var entry : map.entrySet()) {
-                    out.writeFieldName(String.valueOf(entry.getKey()));
-                    write(out, entry.getValue());
-                }
-                out.writeEndObject();
-            }
-            case Iterable<?> elements -> {
-                out.writeStartArray();
-                for (var element : elements) {
-                    write(out, element);
-                }
-                out.writeEndArray();
-            }
-            default -> out.writeString(value.toString());
-        }
+    /// Whether a code point is a control character or an unpaired surrogate.
+    static boolean isUnprintable(int c) {
+        return ControlCharacters.contains(c)
+                || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
     }
 
     /// Escapes the control characters above U+001F, and unpaired surrogates. Jackson's
@@ -125,8 +92,7 @@ public final class Json {
         int index = 0;
         while (index < json.length()) {
             int c = json.codePointAt(index);
-            if (ControlCharacters.contains(c)
-                    || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE)) {
+            if (isUnprintable(c)) {
                 if (escaped == null) {
                     escaped = new StringBuilder();
                 }

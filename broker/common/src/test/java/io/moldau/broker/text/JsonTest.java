@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,23 @@ class JsonTest {
         assertThat(read(json)).isEqualTo(text);
         assertThat(new String(json.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8))
                 .isEqualTo(json);
+    }
+
+    /// The repetitions move each character across the ends of the buffer and of its pieces.
+    @Test
+    void writesEveryCharacterAndNumberAsJacksonDoes() {
+        var all = new StringBuilder();
+        IntStream.range(0, 0x11000).forEach(all::appendCodePoint);
+        var text = all + ("a" + Character.toString(0x10ffff)).repeat(3000);
+        var expected = Json.generate(out -> out.writeString(text));
+
+        assertThat(Json.of(text)).isEqualTo(expected);
+        assertThat(Json.content(text).text()).isEqualTo(expected);
+        for (long power = 1; power > 0; power *= 10) {
+            for (long number : List.of(power - 1, power, -power, Long.MAX_VALUE, Long.MIN_VALUE)) {
+                assertThat(Json.of(number)).isEqualTo(Long.toString(number));
+            }
+        }
     }
 
     /// A simple reference parser for the strings of RFC 8259.
