@@ -4,6 +4,7 @@ import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.records.value.Edits;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
 /// edited, also where no schema is available.
 @NullMarked
 public record ExportChecksum(int bytes, int decoded) {
+    private static final Pattern TEXT = Pattern.compile("crc(:\\p{XDigit}{8}){2}");
+
     public static ExportChecksum of(ByteBuffer bytes, @Nullable Object decoded) {
         return new ExportChecksum(crc(bytes), Edits.checksum(decoded));
     }
 
     public static ExportChecksum parse(String text) {
-        if (!text.matches("crc(:\\p{XDigit}{8}){2}")) {
+        if (!TEXT.matcher(text).matches()) {
             throw new CodecException(
                     "The checksum %s is malformed. Restore or remove it."
                             .formatted(CodecException.quote(text)));

@@ -58,6 +58,9 @@ public final class Importer {
         /// Omits the headers that name the schema of data that was encoded anew.
         public static List<Header> validHeaders(
                 List<Header> headers, Imported key, Imported value) {
+            if (!key.outdatesHeader && !value.outdatesHeader) {
+                return headers;
+            }
             return headers.stream()
                     .filter(header ->
                             !key.outdates(RecordPart.KEY, header)

@@ -23,7 +23,13 @@ final class CsvEscapes {
     private CsvEscapes() {}
 
     static boolean isNeeded(String text) {
-        return text.chars().anyMatch(ControlCharacters::contains) || FORMULA.matcher(text).find();
+        for (int i = 0; i < text.length(); i++) {
+            if (ControlCharacters.contains(text.charAt(i))) {
+                return true;
+            }
+        }
+        var formula = FORMULA.matcher(text);
+        return text.indexOf(';') < 0 ? formula.lookingAt() : formula.find();
     }
 
     static String escape(String text) {
@@ -45,7 +51,8 @@ final class CsvEscapes {
     }
 
     static String withoutFormulas(String text) {
-        return FORMULA.matcher(text).replaceAll("$1'");
+        var formula = FORMULA.matcher(text);
+        return text.indexOf(';') < 0 && !formula.lookingAt() ? text : formula.replaceAll("$1'");
     }
 
     /// Keeps the JSON array or object valid and equal.

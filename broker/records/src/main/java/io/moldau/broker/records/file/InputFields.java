@@ -11,12 +11,19 @@ import io.moldau.broker.records.value.Times;
 import io.moldau.broker.records.value.UntypedText;
 import io.moldau.env.TextFile;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the fields that the JSON and the CSV form of a record share.
 final class InputFields {
     /// A line may hold a record of 10 MiB, even if each byte is escaped.
     static final int RECORD_CHARS_MAX = 64 << 20;
+
+    /// As milliseconds, these are before 1973 or after 5138.
+    private static final Pattern OTHER_UNIT =
+            Pattern.compile("[0-9]{2,11}|(19|20)[0-9]{10}|20[0-9]{12}|[0-9]{15,}");
+
+    private static final Pattern DIGITS = Pattern.compile("[0-9]+");
 
     private InputFields() {}
 
@@ -67,15 +74,14 @@ final class InputFields {
         if (text.isEmpty() || text.equals("-1")) {
             return null;
         }
-        // As milliseconds, these are before 1973 or after 5138.
-        if (!isExported && text.matches("[0-9]{2,11}|(19|20)[0-9]{10}|20[0-9]{12}|[0-9]{15,}")) {
+        if (!isExported && OTHER_UNIT.matcher(text).matches()) {
             throw new CodecException(
                     "timestamp: %s does not look like milliseconds since 1970. Write those, or a time like 2026-01-31T12:00:00Z."
                             .formatted(text));
         }
         try {
             long timestampMs =
-                    text.matches("[0-9]+")
+                    DIGITS.matcher(text).matches()
                             ? Long.parseLong(text)
                             : in("timestamp", () -> Times.parse(TimeValue.Kind.TIMESTAMP, text))
                                     .instant()

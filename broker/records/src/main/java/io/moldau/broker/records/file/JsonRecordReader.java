@@ -20,9 +20,10 @@ import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -30,10 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads JSON Lines: what [RecordJson] writes, and the records of the admin API.
 public final class JsonRecordReader implements RecordReader {
-    private static final Pattern FIELD =
-            Pattern.compile(
-                    "topic|partition|offset|timestamp|headers|transaction|(key|value)(Base64|Format|Guessed|SchemaId|Type|Checksum|Decoded|Error)?");
-    private static final Pattern HEADER_FIELD = Pattern.compile("name|value|valueBase64");
+    private static final Set<String> FIELDS = fieldNames();
+    private static final Set<String> HEADER_FIELDS = Set.of("name", "value", "valueBase64");
 
     private final Reader text;
     private final InputRecord.Encoders encoders;
@@ -50,6 +49,33 @@ public final class JsonRecordReader implements RecordReader {
         this.encoders = encoders;
         keys = new Importer(encoders.key());
         values = new Importer(encoders.value());
+    }
+
+    private static Set<String> fieldNames() {
+        var names =
+                new HashSet<>(
+                        List.of(
+                                "topic",
+                                "partition",
+                                "offset",
+                                "timestamp",
+                                "headers",
+                                "transaction"));
+        for (var suffix :
+                List.of(
+                        "",
+                        "Base64",
+                        "Format",
+                        "Guessed",
+                        "SchemaId",
+                        "Type",
+                        "Checksum",
+                        "Decoded",
+                        "Error")) {
+            names.add("key" + suffix);
+            names.add("value" + suffix);
+        }
+        return names;
     }
 
     @Override
@@ -93,7 +119,7 @@ public final class JsonRecordReader implements RecordReader {
     private InputRecord record(Map<?, ?> fields) {
         requireKnown(
                 fields,
-                FIELD,
+                FIELDS,
                 "A record has value, and optionally key, headers, timestamp and partition. To send each line as a value, omit --format json.");
         if (!fields.containsKey("value")
                 && !fields.containsKey("valueBase64")
@@ -125,8 +151,9 @@ public final class JsonRecordReader implements RecordReader {
         boolean hasBytes = fields.containsKey(name) || fields.containsKey(name + "Base64");
         boolean isExported =
                 (text == null || text instanceof String)
-                        && Stream.of("offset", name + "Format", name + "Checksum")
-                                .anyMatch(fields::containsKey);
+                        && (fields.containsKey("offset")
+                                || fields.containsKey(name + "Format")
+                                || fields.containsKey(name + "Checksum"));
         if (hasBytes ? text != null && !isExported : fields.containsKey(name + "Decoded")) {
             var selected = encoder.forText(hasBytes ? headers : List.of());
             if (selected.hasFormat() && !encoder.hasFormat()) {
@@ -248,15 +275,15 @@ public final class JsonRecordReader implements RecordReader {
             if (!(each instanceof Map<?, ?> header && header.get("name") instanceof String name)) {
                 throw new CodecException(advice);
             }
-            requireKnown(header, HEADER_FIELD, advice);
+            requireKnown(header, HEADER_FIELDS, advice);
             headers.add(new RecordHeader(name, bytes(header, "value")));
         }
         return headers;
     }
 
-    private static void requireKnown(Map<?, ?> fields, Pattern known, String advice) {
+    private static void requireKnown(Map<?, ?> fields, Set<String> known, String advice) {
         for (var name : fields.keySet()) {
-            if (!known.matcher(name.toString()).matches()) {
+            if (!known.contains(name.toString())) {
                 throw new CodecException(
                         "The field %s is unknown. %s".formatted(quote(name), advice));
             }
@@ -338,6 +365,9 @@ public final class JsonRecordReader implements RecordReader {
                 isWithinLine = true;
                 throw new CodecException(
                         "The line exceeds %s MiB.".formatted(InputFields.RECORD_CHARS_MAX >> 20));
+            }
+            if (position < limit && result.isEmpty()) {
+                return new String(buffer, start, position++ - start);
             }
             result.append(buffer, start, position - start);
             if (position < limit) {

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a record as a row for spreadsheets, which [CsvRecordReader] reads back. No cell is a
@@ -43,6 +44,9 @@ public final class RecordCsv {
     /// Spreadsheets keep 15 digits of a number.
     private static final long EXACT_NUMBER_LIMIT = 1_000_000_000_000_000L;
 
+    private static final Pattern NUMBER =
+            Pattern.compile("-?[0-9]{1,400}([.,][0-9]{1,400})?([eE][+-]?[0-9]{1,3})?");
+
     private RecordCsv() {}
 
     /// @param transaction the outcome of the record's transaction, if it is known
@@ -63,7 +67,8 @@ public final class RecordCsv {
         for (var header : record.headers()) {
             headers.add(Collections.singletonMap(header.key(), headerValue(header.value())));
         }
-        cells.add(quote(CsvEscapes.jsonWithoutFormulas(Json.of(headers))));
+        cells.add(
+                quote(headers.isEmpty() ? "[]" : CsvEscapes.jsonWithoutFormulas(Json.of(headers))));
         var checksums = new ArrayList<String>();
         for (var part : RecordPart.values()) {
             var decoded = record.decoded(part);
@@ -122,10 +127,8 @@ public final class RecordCsv {
 
     /// Returns a decoded cell without what a spreadsheet changes when it saves an equal number.
     static Object comparable(String cell) {
-        var text = cell.replaceFirst("^'", "").strip();
-        return text.matches("-?[0-9]{1,400}([.,][0-9]{1,400})?([eE][+-]?[0-9]{1,3})?")
-                ? new BigDecimal(text.replace(',', '.'))
-                : text;
+        var text = cell.substring(cell.startsWith("'") ? 1 : 0).strip();
+        return NUMBER.matcher(text).matches() ? new BigDecimal(text.replace(',', '.')) : text;
     }
 
     private static String quote(String text) {

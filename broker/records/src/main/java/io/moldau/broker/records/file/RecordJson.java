@@ -1,13 +1,11 @@
 package io.moldau.broker.records.file;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.moldau.broker.records.codec.Decoded;
 import io.moldau.broker.records.codec.ExportChecksum;
 import io.moldau.broker.records.codec.RecordView;
 import io.moldau.broker.records.value.Bytes;
 import io.moldau.broker.records.value.RecordPart;
-import io.moldau.broker.text.Json;
+import io.moldau.broker.text.JsonOutput;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -18,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// The bytes are in `key` and `value` if they are UTF-8, and otherwise in `keyBase64` and
 /// `valueBase64`. Further fields, such as `valueDecoded`, describe them.
 public final class RecordJson {
-    /// Large data is converted in pieces, because its JSON can be six times as large. A multiple of
-    /// 3, so that Base64 needs no padding between them.
+    /// Large data is converted in pieces, so that it is not in memory twice. A multiple of 3, so
+    /// that Base64 needs no padding between them.
     private static final int PIECE_BYTES = 3 << 14;
 
     private RecordJson() {}
@@ -27,69 +25,85 @@ public final class RecordJson {
     /// @param transaction the outcome of the record's transaction, if it is known
     public static void write(RecordView record, @Nullable String transaction, OutputStream out)
             throws IOException {
-        var position = record.position();
-        write(
-                "{\"topic\":"
-                        + Json.of(position.topic())
-                        + ",\"partition\":"
-                        + position.partition()
-                        + ",\"offset\":"
-                        + position.offset()
-                        + ",\"timestamp\":"
-                        + position.timestampMs(),
-                out);
-        for (var part : RecordPart.values()) {
-            writeBytes(part.label(), record.bytes(part), out);
-        }
-        write(",\"headers\":[", out);
-        var separator = "";
-        for (var header : record.headers()) {
-            write(separator + "{\"name\":" + Json.of(header.key()), out);
-            writeBytes(
-                    "value", header.value() == null ? null : ByteBuffer.wrap(header.value()), out);
-            out.write('}');
-            separator = ",";
-        }
-        out.write(']');
-        for (var part : RecordPart.values()) {
-            writeDecoded(part.label(), record.bytes(part), record.decoded(part), out);
-        }
-        if (transaction != null) {
-            writeField("transaction", transaction, out);
-        }
-        write("}\n", out);
+        write(record, transaction, new JsonOutput(out));
     }
 
-    private static void writeDecoded(
-            String part, @Nullable ByteBuffer bytes, @Nullable Decoded decoded, OutputStream out)
+    /// The same for an output that is used for many records. It is drained after each.
+    public static void write(RecordView record, @Nullable String transaction, JsonOutput out)
             throws IOException {
+        var position = record.position();
+        out.ascii("{\"topic\":").string(position.topic());
+        out.ascii(",\"partition\":").number(position.partition());
+        out.ascii(",\"offset\":").number(position.offset());
+        out.ascii(",\"timestamp\":").number(position.timestampMs());
+        writeBytes(",\"key", record.bytes(RecordPart.KEY), out);
+        writeBytes(",\"value", record.bytes(RecordPart.VALUE), out);
+        out.ascii(",\"headers\":[");
+        var start = "{\"name\":";
+        for (var header : record.headers()) {
+            out.ascii(start).string(header.key());
+            writeBytes(
+                    ",\"value",
+                    header.value() == null ? null : ByteBuffer.wrap(header.value()),
+                    out);
+            out.ascii('}');
+            start = ",{\"name\":";
+        }
+        out.ascii(']');
+        writeDecoded(",\"key", record, RecordPart.KEY, out);
+        writeDecoded(",\"value", record, RecordPart.VALUE, out);
+        if (transaction != null) {
+            out.ascii(",\"transaction\":").string(transaction);
+        }
+        out.ascii("}\n").drain();
+    }
+
+    /// @param start the comma, the quote and the start of each field's name
+    private static void writeDecoded(
+            String start, RecordView record, RecordPart part, JsonOutput out) throws IOException {
+        var decoded = record.decoded(part);
         if (decoded instanceof Decoded.Failed failed) {
-            writeField(part + "Error", failed.message(), out);
-            writeField(part + "Checksum", ExportChecksum.of(bytes, null), out);
+            out.ascii(start).ascii("Error\":").value(failed.message());
+            out.ascii(start)
+                    .ascii("Checksum\":")
+                    .value(ExportChecksum.of(record.bytes(part), null));
         } else if (decoded
                 instanceof
                 Decoded.Value(var format, var isGuess, var schemaId, var typeName, var value)) {
-            writeField(part + "Format", format.label(), out);
-            writeField(part + "Guessed", isGuess, out);
+            out.ascii(start).ascii("Format\":").string(format.label());
+            out.ascii(start).ascii("Guessed\":").value(isGuess);
             if (schemaId != null) {
-                writeField(part + "SchemaId", schemaId, out);
+                out.ascii(start).ascii("SchemaId\":").number(schemaId);
             }
-            writeField(part + "Decoded", value, out);
+            out.ascii(start).ascii("Decoded\":").value(value);
             if (typeName != null) {
-                writeField(part + "Type", typeName, out);
+                out.ascii(start).ascii("Type\":").string(typeName);
             }
-            writeField(part + "Checksum", ExportChecksum.of(bytes, value), out);
+            out.ascii(start)
+                    .ascii("Checksum\":")
+                    .value(ExportChecksum.of(record.bytes(part), value));
         }
     }
 
-    private static void writeBytes(String name, @Nullable ByteBuffer bytes, OutputStream out)
+    /// @param start as for [#writeDecoded]
+    private static void writeBytes(String start, @Nullable ByteBuffer bytes, JsonOutput out)
             throws IOException {
+        out.ascii(start);
         if (bytes == null) {
-            writeField(name, null, out);
+            out.ascii("\":null");
             return;
         }
-        boolean isText = Bytes.isUtf8(bytes);
-        write(",\"" + name + (isText ? "\":\"" : "Base64\":\""), out);
+        var text = bytes.remaining() <= PIECE_BYTES ? Bytes.textOrNull(bytes) : null;
+        if (text != null) {
+            out.ascii("\":").string(text);
+        } else {
+            writePieces(bytes, bytes.remaining() > PIECE_BYTES && Bytes.isUtf8(bytes), out);
+        }
+    }
+
+    private static void writePieces(ByteBuffer bytes, boolean isText, JsonOutput out)
+            throws IOException {
+        out.ascii(isText ? "\":\"" : "Base64\":\"");
         for (int start = bytes.position(); start < bytes.limit(); ) {
             int end = start + Math.min(PIECE_BYTES, bytes.limit() - start);
             while (isText && end < bytes.limit() && (bytes.get(end) & 0xc0) == 0x80) {
@@ -97,22 +111,12 @@ public final class RecordJson {
             }
             var piece = bytes.slice(start, end - start);
             if (isText) {
-                var quoted = Json.of(Bytes.toText(piece)).getBytes(UTF_8);
-                out.write(quoted, 1, quoted.length - 2);
+                out.escaped(Bytes.toText(piece));
             } else {
-                write(Bytes.toBase64(piece), out);
+                out.ascii(Bytes.toBase64(piece));
             }
             start = end;
         }
-        out.write('"');
-    }
-
-    private static void writeField(String name, @Nullable Object value, OutputStream out)
-            throws IOException {
-        write(",\"" + name + "\":" + Json.of(value), out);
-    }
-
-    private static void write(String text, OutputStream out) throws IOException {
-        out.write(text.getBytes(UTF_8));
+        out.ascii('"');
     }
 }

@@ -168,8 +168,11 @@ final class AvroDatums {
     }
 
     private static long integer(Schema schema, Object value, int bits) {
-        return AvroLogicalTypes.isTemporal(schema)
-                ? AvroLogicalTypes.toUnits(schema, value, bits)
+        if (AvroLogicalTypes.isTemporal(schema)) {
+            return AvroLogicalTypes.toUnits(schema, value, bits);
+        }
+        return value instanceof Long number && Numbers.fits(number, bits)
+                ? number
                 : Numbers.parseInteger(Cells.integer(value), bits);
     }
 
@@ -229,7 +232,11 @@ final class AvroDatums {
                         || (value instanceof UntypedText cell && cell.text().isEmpty()))) {
             return null;
         }
-        var branches = union.getTypes().stream().filter(type -> !type.isNullable()).toList();
+        var types = union.getTypes();
+        if (types.size() == 2 && union.isNullable() && !(value instanceof Map)) {
+            return convert(types.get(types.getFirst().isNullable() ? 1 : 0), value, path, depth);
+        }
+        var branches = types.stream().filter(type -> !type.isNullable()).toList();
         var named =
                 value instanceof Map<?, ?> map && map.size() == 1
                         ? branches.stream()
@@ -238,7 +245,7 @@ final class AvroDatums {
                                 .orElse(null)
                         : null;
         var fitting = new LinkedHashMap<String, Object>();
-        var failure = mismatch(union, value, path);
+        FieldException failure = null;
         boolean isNamed = named != null && (branches.size() > 1 || encoding.areCharacters());
         for (var branch : isNamed ? List.<Schema>of() : branches) {
             try {
@@ -257,7 +264,7 @@ final class AvroDatums {
             return fitting.firstEntry().getValue();
         }
         if (named == null) {
-            throw failure;
+            throw failure == null ? mismatch(union, value, path) : failure;
         }
         isAvroJson |= branches.size() == 1;
         return convert(named, ((Map<?, ?>) value).get(named.getFullName()), path, depth);

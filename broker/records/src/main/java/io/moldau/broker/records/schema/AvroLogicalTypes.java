@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,11 @@ final class AvroLogicalTypes {
     private static final Instant DIGITS_START = Instant.parse("1971-01-01T00:00:00Z");
 
     private static final Instant DIGITS_END = Instant.parse("2200-01-01T00:00:00Z");
+
+    private static final Pattern DIGITS = Pattern.compile("-?[0-9]{9,}");
+
+    /// The nanoseconds of a shorter duration are a `long`.
+    private static final long NANOS_SECONDS_MAX = 9_000_000_000L;
 
     private record TimeType(Kind kind, ChronoUnit unit) {}
 
@@ -79,7 +85,7 @@ final class AvroLogicalTypes {
         var type = timeType(schema);
         var text = value.toString().strip();
         boolean isTimestamp = type.kind() == Kind.TIMESTAMP || type.kind() == Kind.LOCAL_TIMESTAMP;
-        if (value instanceof Number || (isTimestamp && text.matches("-?[0-9]{9,}"))) {
+        if (value instanceof Number || (isTimestamp && DIGITS.matcher(text).matches())) {
             long number = Numbers.parseInteger(text, bits);
             if (ofInteger(schema, number) instanceof TimeValue time
                     && time.isInstant()
@@ -98,6 +104,13 @@ final class AvroLogicalTypes {
                 value instanceof TimeValue typed && typed.kind() == type.kind()
                         ? typed
                         : Times.parse(type.kind(), text);
+        if (Math.abs(time.amount().toSeconds()) < NANOS_SECONDS_MAX) {
+            long nanos = time.amount().toNanos();
+            long unitNanos = type.unit().getDuration().toNanos();
+            if (nanos % unitNanos == 0 && Numbers.fits(nanos / unitNanos, bits)) {
+                return nanos / unitNanos;
+            }
+        }
         var unit = new TimeValue(Kind.DURATION, type.unit().getDuration());
         var units = time.seconds().divideAndRemainder(unit.seconds());
         if (units[1].signum() != 0 || units[0].toBigInteger().bitLength() >= bits) {

@@ -201,7 +201,7 @@ final class ProtobufMessages {
             case FLOAT -> Numbers.toFloat(value);
             case DOUBLE -> Numbers.toDouble(value);
             case BOOL -> Cells.parseBoolean(value.toString());
-            case STRING -> ByteString.copyFrom(Bytes.fromText(value.toString())).toStringUtf8();
+            case STRING -> Bytes.requireEncodable(value.toString());
             case BYTES ->
                     ByteString.copyFrom(
                             value instanceof BinaryValue binary
@@ -216,7 +216,7 @@ final class ProtobufMessages {
 
     /// The mapping allows `1e2` and `1.0` for an integer.
     private static String integer(Object value) {
-        return value instanceof UntypedText
+        return value instanceof UntypedText || value instanceof Long
                 ? Cells.integer(value)
                 : Numbers.parseDecimal(value.toString()).stripTrailingZeros().toPlainString();
     }

@@ -30,6 +30,7 @@ final class ProtobufReader {
     private final boolean requiresUtf8;
     private final ValueBudget parsed = new ValueBudget();
     private final ValueBudget converted = new ValueBudget();
+    private boolean hasAny;
 
     /// @param requiresUtf8 whether to reject a string of proto2 in which the parser replaces bytes
     ProtobufReader(TypeRegistry types, boolean requiresUtf8) {
@@ -42,11 +43,21 @@ final class ProtobufReader {
         return message(DynamicMessage.parseFrom(type, payload), depth);
     }
 
+    /// Only checks a payload that [#read] accepts. It is parsed only to find the content of an
+    /// `Any`.
+    void check(Descriptor type, byte[] payload) throws IOException {
+        count(type, CodedInputStream.newInstance(payload), 0);
+        if (hasAny) {
+            var _ = message(DynamicMessage.parseFrom(type, payload), 0);
+        }
+    }
+
     /// Counts the elements before they are parsed: two bytes can become an object of hundreds.
     ///
     /// @param type null for an unknown group
     private void count(@Nullable Descriptor type, CodedInputStream in, int depth)
             throws IOException {
+        hasAny |= requiresUtf8 && type != null && ProtobufWellKnownTypes.isAny(type);
         // Each parsed message has a slot for every oneof, and so for every optional field of
         // proto3.
         parsed.addBytes(type == null ? 0 : Integer.BYTES * type.toProto().getOneofDeclCount());

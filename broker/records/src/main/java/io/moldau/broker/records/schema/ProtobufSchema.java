@@ -143,10 +143,14 @@ record ProtobufSchema(FileDescriptor file, TypeRegistry types) implements Schema
             var _ = read(payload, true);
         }
 
-        private @Nullable Object read(ByteBuffer payload, boolean requiresUtf8) {
+        private @Nullable Object read(ByteBuffer payload, boolean onlyChecks) {
             try {
-                return new ProtobufReader(types, requiresUtf8)
-                        .read(type, Bytes.toArray(payload), 0);
+                var reader = new ProtobufReader(types, onlyChecks);
+                if (onlyChecks) {
+                    reader.check(type, Bytes.toArray(payload));
+                    return null;
+                }
+                return reader.read(type, Bytes.toArray(payload), 0);
             } catch (CodecException described) {
                 throw described;
             } catch (IOException | RuntimeException malformed) {

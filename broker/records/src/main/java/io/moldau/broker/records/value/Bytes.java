@@ -33,7 +33,14 @@ public final class Bytes {
 
     /// Returns null unless the bytes are UTF-8.
     public static @Nullable String textOrNull(ByteBuffer bytes) {
-        var text = new String(toArray(bytes), UTF_8);
+        var text =
+                bytes.hasArray()
+                        ? new String(
+                                bytes.array(),
+                                bytes.arrayOffset() + bytes.position(),
+                                bytes.remaining(),
+                                UTF_8)
+                        : new String(toArray(bytes), UTF_8);
         return text.indexOf('\ufffd') < 0 || isUtf8(bytes) ? text : null;
     }
 
@@ -58,11 +65,15 @@ public final class Bytes {
     }
 
     public static byte[] fromText(String text) {
+        return requireEncodable(text).getBytes(UTF_8);
+    }
+
+    public static String requireEncodable(String text) {
         if (hasUnpairedSurrogate(text)) {
             throw new CodecException(
                     "The text has an unpaired surrogate, which UTF-8 cannot encode.");
         }
-        return text.getBytes(UTF_8);
+        return text;
     }
 
     public static String toBase64(ByteBuffer bytes) {

@@ -24,7 +24,9 @@ public final class Cells {
 
     /// Returns the text that [Numbers] parses. Other values than cells are unchanged.
     public static String number(Object value) {
-        if (!(value instanceof UntypedText cell) || cell.text().length() > NUMBER_CHARS_MAX) {
+        if (!(value instanceof UntypedText cell)
+                || cell.text().length() > NUMBER_CHARS_MAX
+                || hasOneMeaning(cell.text())) {
             return value.toString();
         }
         var text =
@@ -52,10 +54,17 @@ public final class Cells {
         return DECIMAL_COMMA.matcher(text).matches() ? text.replace(',', '.') : text;
     }
 
+    /// Whether the text is a plain number that has no point before three digits.
+    private static boolean hasOneMeaning(String text) {
+        return Numbers.isPlain(text)
+                && (text.length() < 5 || text.charAt(text.length() - 4) != '.');
+    }
+
     /// Like [#number], for a type that keeps every digit up to a scale.
     public static String exactNumber(Object value, int scale) {
         var text = number(value);
         if (!(value instanceof UntypedText)
+                || Numbers.isPlain(text)
                 || !text.matches("[+-]?[0-9](\\.[0-9]+)?[eE]\\+?[0-9]+")) {
             return text;
         }
@@ -71,7 +80,9 @@ public final class Cells {
     /// Like [#exactNumber], but without a fraction of zeros, which a column of decimals adds.
     public static String integer(Object value) {
         var text = exactNumber(value, 0);
-        return value instanceof UntypedText && !ONE_GROUP.matcher(text).matches()
+        return value instanceof UntypedText
+                        && !Numbers.isShortInteger(text)
+                        && !ONE_GROUP.matcher(text).matches()
                 // A longer number has lost digits if it has been a double.
                 ? text.replaceFirst("^([+-]?[0-9]{1,15})\\.0+$", "$1")
                 : text;

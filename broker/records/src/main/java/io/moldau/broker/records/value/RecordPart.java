@@ -5,7 +5,6 @@ import io.moldau.broker.admin.model.SchemaModel.TopicSubjects;
 import io.moldau.broker.validation.rule.ValidationRule;
 import io.moldau.broker.validation.rule.ValidationRule.Strategy;
 import java.util.List;
-import java.util.Locale;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ public enum RecordPart {
 
     /// Returns `key` or `value`.
     public String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return this == KEY ? "key" : "value";
     }
 
     /// Returns the header in which Confluent's serializers can send the schema's GUID.

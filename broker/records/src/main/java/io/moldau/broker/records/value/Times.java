@@ -5,6 +5,7 @@ import static io.moldau.broker.records.value.CodecException.quote;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.Month;
 import java.time.ZoneOffset;
@@ -19,6 +20,11 @@ import org.jspecify.annotations.Nullable;
 public final class Times {
     private static final int CHARS_MAX = 80;
     private static final int MONTHS = 12;
+
+    /// Each 0 stands for a digit.
+    private static final String PLAIN = "0000-00-00T00:00:00.000000000";
+
+    private static final int PLAIN_SECONDS_END = PLAIN.indexOf('.');
 
     private static final String CLOCK =
             "(?<hour>\\d{1,2}):(?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?)?(?: ?(?<half>[AP])M)?";
@@ -55,6 +61,10 @@ public final class Times {
     }
 
     private static TimeValue parse(TimeValue.Kind kind, String original, boolean defaultsToUtc) {
+        var plain = kind == TimeValue.Kind.TIMESTAMP ? plainInstant(original) : null;
+        if (plain != null) {
+            return plain;
+        }
         var text = original.replaceAll("[\u00a0\u202f]", " ").strip().toUpperCase(Locale.ROOT);
         try {
             var value =
@@ -85,6 +95,40 @@ public final class Times {
                                             "time; write a time with its zone, like 2026-01-31T12:00:00Z";
                                     case DURATION -> "duration; write it like 1.5s";
                                 }));
+    }
+
+    /// Reads the form in which times are printed, without patterns. Returns null for any other
+    /// text, and for an invalid time.
+    private static @Nullable TimeValue plainInstant(String text) {
+        int end = text.length() - 1;
+        if (end < PLAIN_SECONDS_END
+                || end == PLAIN_SECONDS_END + 1
+                || end > PLAIN.length()
+                || text.charAt(end) != 'Z') {
+            return null;
+        }
+        int nanos = 0;
+        for (int i = 0; i < PLAIN.length(); i++) {
+            char c = i < end ? text.charAt(i) : PLAIN.charAt(i);
+            if (PLAIN.charAt(i) == '0' ? c < '0' || c > '9' : c != PLAIN.charAt(i)) {
+                return null;
+            }
+            nanos = i > PLAIN_SECONDS_END ? 10 * nanos + c - '0' : 0;
+        }
+        try {
+            var time =
+                    LocalDateTime.of(
+                            Integer.parseInt(text, 0, 4, 10),
+                            Integer.parseInt(text, 5, 7, 10),
+                            Integer.parseInt(text, 8, 10, 10),
+                            Integer.parseInt(text, 11, 13, 10),
+                            Integer.parseInt(text, 14, 16, 10),
+                            Integer.parseInt(text, 17, 19, 10),
+                            nanos);
+            return TimeValue.of(TimeValue.Kind.TIMESTAMP, time.toInstant(ZoneOffset.UTC));
+        } catch (DateTimeException _) {
+            return null;
+        }
     }
 
     private static @Nullable TimeValue duration(String text) {
