@@ -13,6 +13,7 @@ final class Suites {
     static List<Suite> all() {
         var suites = new ArrayList<Suite>();
         // Producing and consuming with the commands.
+        suites.add(RecordCases.suite());
 
         // Copying and storing records.
         suites.add(new Suite("links", LinkCases.cases()));
