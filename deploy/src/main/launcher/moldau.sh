@@ -179,23 +179,29 @@ defer_compilation() {
     fi
 }
 
+use_huge_pages() {
+    [ -d /sys/kernel/mm/transparent_hugepage ] && options="$options -XX:+UseTransparentHugePages"
+}
+
 # Other commands are short-lived, so the C1 compiler is sufficient.
 tool_options() {
     options='-Xms16m -Xmx512m -XX:TieredStopAtLevel=1'
 }
 
 # These commands may move gigabytes. Only C2 uses the processor's instructions for TLS, without which it is hundreds of
-# times slower.
+# times slower. The heap starts at the JVM's default, a 64th of the memory, because each collection copies the records
+# that are in flight. The higher thresholds keep C1 from compiling what runs only once per request.
 transfer_options() {
-    options='-Xms16m -Xmx512m'
+    options='-Xmx512m -XX:Tier3InvocationThreshold=2000 -XX:Tier3MinInvocationThreshold=1000 -XX:Tier3CompileThreshold=10000'
     limit_inlining
+    use_huge_pages
 }
 
 # The simulation is CPU-bound for hours and retains nothing between seeds.
 simulation_options() {
     options='-Xms256m -Xmn192m -Xmx1g -XX:MaxJavaStackTraceDepth=20 -Dmoldau.test.checks=true'
     limit_inlining
-    [ -d /sys/kernel/mm/transparent_hugepage ] && options="$options -XX:+UseTransparentHugePages"
+    use_huge_pages
 }
 
 # The fuzzer's brokers run in its process, so an input that exhausts the memory ends the run.

@@ -22,6 +22,7 @@ import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.CliSessionProvider;
 import io.moldau.cli.common.ExitStatus;
 import io.moldau.cli.common.MoldauVersion;
+import io.moldau.cli.common.NoMBeans;
 import io.moldau.cli.common.OptionVariables;
 import io.moldau.cli.compat.KafkaTool;
 import io.moldau.cli.compat.KafkaToolArgs;
@@ -80,6 +81,28 @@ import picocli.CommandLine.ParameterException;
 public final class Main implements Callable<Integer>, CliSessionProvider {
     private static final Optional<String> NO_ADVICE = Optional.empty();
     private static final ProfileDefaults PROFILES = new ProfileDefaults(System.getenv());
+
+    /// The commands that are only clients of a cluster.
+    private static final List<String> CLIENT_COMMANDS =
+            List.of(
+                    "topics",
+                    "groups",
+                    "produce",
+                    "consume",
+                    "schemas",
+                    "configs",
+                    "cluster",
+                    "nodes",
+                    "balance",
+                    "partitions",
+                    "transactions",
+                    "clients",
+                    "users",
+                    "acls",
+                    "quotas",
+                    "apply",
+                    "link");
+
     private static final List<String> COMMANDS =
             List.of(
                     "start",
@@ -136,6 +159,12 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
         } else if (args.length > 0 && !Environment.ofProcess().has("MOLDAU_LOG_LEVEL")) {
             // Commands report their own errors; the logs of Kafka's clients would repeat them.
             Logging.setLevels("off,org.apache.kafka=off");
+        }
+        // Plug-ins may use JMX.
+        if (args.length > 0
+                && CLIENT_COMMANDS.contains(args[0])
+                && !Environment.ofProcess().has("CLASSPATH")) {
+            NoMBeans.install();
         }
         NativeLibraryDirectory.select(libraryDirectories(Environment.ofProcess()));
         int status = runReportingErrors(session, args);

@@ -15,6 +15,10 @@ public final class ByteClients {
     /// which bound a record whatever its topic allows.
     private static final int RECORD_BYTES_MAX = 100 << 20;
 
+    /// The default of `buffer.memory`. On a slow or throttled connection, the small records of a
+    /// longer queue would reach `delivery.timeout.ms`.
+    private static final int QUEUED_BYTES_MAX = 32 << 20;
+
     private ByteClients() {}
 
     /// Returns a producer that leaves the size of a record to the broker, unless `settings` limit
@@ -29,12 +33,12 @@ public final class ByteClients {
                                 properties.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG),
                                 ConfigDef.Type.INT);
         // A record must also fit in the buffer, which is allocated only as it fills.
-        if (requestBytes > LargeRecordProducer.QUEUED_BYTES_MAX
+        if (requestBytes > QUEUED_BYTES_MAX
                 && !properties.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)) {
             properties.put(ProducerConfig.BUFFER_MEMORY_CONFIG, requestBytes.longValue());
-            return new LargeRecordProducer(properties);
+            return new DeadlineProducer(properties, QUEUED_BYTES_MAX);
         }
-        return new DeadlineProducer(properties);
+        return new DeadlineProducer(properties, Long.MAX_VALUE);
     }
 
     /// A consumer needs no higher limit: a fetch returns its first batch in full (KIP-74).

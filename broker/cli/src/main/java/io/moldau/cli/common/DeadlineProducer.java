@@ -15,20 +15,27 @@ import org.jspecify.annotations.Nullable;
 
 /// A producer whose records always fail after `delivery.timeout.ms`. Kafka's expires none while it
 /// waits for a producer id, which a cluster without an active controller cannot assign.
-class DeadlineProducer extends KafkaProducer<byte[], byte[]> {
+final class DeadlineProducer extends KafkaProducer<byte[], byte[]> {
+    /// The lengths, offset and timestamp of a small record in a batch.
+    private static final int RECORD_OVERHEAD_BYTES = 10;
+
     /// Lets Kafka's own expiry, which names the partition, come first.
     private static final Duration MARGIN = Duration.ofSeconds(3);
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Duration timeout;
-    private final AtomicLong pending = new AtomicLong();
+    private final long queuedBytesMax;
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicLong completedBytes = new AtomicLong();
     private final Thread watch;
-    private volatile long progressNanos;
     private volatile @Nullable TimeoutException expiry;
 
-    DeadlineProducer(Properties properties) {
+    /// @param queuedBytesMax a record that would exceed it waits for the results of all earlier
+    ///   ones
+    DeadlineProducer(Properties properties, long queuedBytesMax) {
         super(properties, new ByteArraySerializer(), new ByteArraySerializer());
+        this.queuedBytesMax = queuedBytesMax;
         var name = ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG;
         var millis =
                 properties.getOrDefault(name, ProducerConfig.configDef().defaultValues().get(name));
@@ -39,6 +46,10 @@ class DeadlineProducer extends KafkaProducer<byte[], byte[]> {
     @Override
     public Future<RecordMetadata> send(
             ProducerRecord<byte[], byte[]> record, @Nullable Callback callback) {
+        long size = sizeOf(record);
+        if (sentBytes.get() - completedBytes.get() + size > queuedBytesMax) {
+            flush();
+        }
         if (expiry != null) {
             throw expiry;
         }
@@ -47,8 +58,7 @@ class DeadlineProducer extends KafkaProducer<byte[], byte[]> {
                 super.send(
                         record,
                         (metadata, failure) -> {
-                            progressNanos = System.nanoTime();
-                            pending.decrementAndGet();
+                            completedBytes.addAndGet(size);
                             if (callback != null) {
                                 callback.onCompletion(
                                         metadata,
@@ -56,19 +66,36 @@ class DeadlineProducer extends KafkaProducer<byte[], byte[]> {
                             }
                         });
         // The call may have waited for metadata, which is no time of delivery.
-        if (pending.get() <= 0) {
-            progressNanos = System.nanoTime();
-        }
-        pending.incrementAndGet();
+        sentBytes.addAndGet(size);
         return result;
     }
 
+    /// Returns about the size of a record in an uncompressed batch.
+    static long sizeOf(ProducerRecord<byte[], byte[]> record) {
+        long size = RECORD_OVERHEAD_BYTES + length(record.key()) + length(record.value());
+        for (var header : record.headers().toArray()) {
+            size += header.key().length() + length(header.value());
+        }
+        return size;
+    }
+
+    private static long length(byte @Nullable [] bytes) {
+        return bytes == null ? 0 : bytes.length;
+    }
+
     private void watch() {
+        long progressNanos = System.nanoTime();
+        long lastCompleted = 0;
         try {
-            do {
+            while (System.nanoTime() - progressNanos < timeout.plus(MARGIN).toNanos()) {
+                boolean wasIdle = sentBytes.get() <= lastCompleted;
                 Thread.sleep(INTERVAL);
-            } while (pending.get() <= 0
-                    || System.nanoTime() - progressNanos < timeout.plus(MARGIN).toNanos());
+                long completed = completedBytes.get();
+                if (wasIdle || completed != lastCompleted) {
+                    progressNanos = System.nanoTime();
+                    lastCompleted = completed;
+                }
+            }
         } catch (InterruptedException _) {
             return; // The producer is closed.
         }

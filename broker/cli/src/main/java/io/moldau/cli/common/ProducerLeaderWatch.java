@@ -1,8 +1,10 @@
 package io.moldau.cli.common;
 
 import java.time.Duration;
-import org.apache.kafka.clients.producer.Producer;
+import java.util.List;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Prints [LeaderNotices] for a producer. It has its own thread, because the command's thread
@@ -10,20 +12,18 @@ import org.jspecify.annotations.Nullable;
 public final class ProducerLeaderWatch implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private final Producer<?, ?> producer;
-    private final String topic;
+    private final Supplier<List<PartitionInfo>> partitions;
     private final @Nullable Integer partition;
     private final LeaderNotices notices;
     private @Nullable Thread thread;
 
+    /// @param partitions returns those of the topic, from the producer's metadata
     /// @param partition the only partition that receives records; null for all
     public ProducerLeaderWatch(
             CliSession session,
-            Producer<?, ?> producer,
-            String topic,
+            Supplier<List<PartitionInfo>> partitions,
             @Nullable Integer partition) {
-        this.producer = producer;
-        this.topic = topic;
+        this.partitions = partitions;
         this.partition = partition;
         notices =
                 new LeaderNotices(
@@ -53,7 +53,7 @@ public final class ProducerLeaderWatch implements AutoCloseable {
 
     private void check() {
         notices.check(
-                producer.partitionsFor(topic).stream()
+                partitions.get().stream()
                         .filter(info -> partition == null || partition == info.partition())
                         .toList());
     }

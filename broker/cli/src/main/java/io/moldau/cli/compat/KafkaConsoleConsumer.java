@@ -247,7 +247,7 @@ final class KafkaConsoleConsumer {
         out.flush();
         if (progress != null) {
             progress.onCaughtUp(out.written());
-            progress.commit(out.delivered());
+            progress.commitSoon(out::delivered);
         }
     }
 

@@ -3,7 +3,7 @@ package io.moldau.cli.compat;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.moldau.cli.common.ByteClients;
+import io.moldau.cli.common.BulkProducer;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ClientOptions;
@@ -70,11 +70,11 @@ final class KafkaConsoleProducer {
 
         var results = new ProduceResults();
         var in = new BufferedReader(new InputStreamReader(session.in(), ISO_8859_1));
-        try (var producer = ByteClients.producer(settings);
-                var leaders = new ProducerLeaderWatch(session, producer, topic, null)) {
+        try (var producer = new BulkProducer(settings, topic);
+                var leaders = new ProducerLeaderWatch(session, producer::partitions, null)) {
             String text;
             while (!results.hasFailed() && (text = readLine(in)) != null) {
-                var _ = producer.send(record(text), results.forLine(lineNumber));
+                producer.send(record(text), results.forLine(lineNumber));
                 if (!results.hasFailed()) {
                     leaders.afterSend();
                 }

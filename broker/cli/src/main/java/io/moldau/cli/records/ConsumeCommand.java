@@ -44,6 +44,12 @@ import picocli.CommandLine.Parameters;
 public final class ConsumeCommand extends MoldauCommand {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
+    /// A group keeps Kafka's default, because a slow reader must take a poll's records in time.
+    private static final int POLL_RECORDS_MAX = 2000;
+
+    /// A read with an end waits for no new record, but its last fetch delays the close.
+    private static final int FETCH_WAIT_MS = 10;
+
     @Mixin private ClientOptions client;
 
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "topics to consume")
@@ -223,8 +229,14 @@ public final class ConsumeCommand extends MoldauCommand {
         defaults.put("auto.offset.reset", "earliest");
         defaults.put("allow.auto.create.topics", "false");
         defaults.put("isolation.level", "read_committed");
+        defaults.put("receive.buffer.bytes", -1); // The operating system sizes it.
         if (group != null) {
             defaults.put("group.id", group);
+        } else {
+            defaults.put("max.poll.records", POLL_RECORDS_MAX);
+        }
+        if (end != null && end.isDue()) {
+            defaults.put("fetch.max.wait.ms", FETCH_WAIT_MS);
         }
         var properties = client.properties(defaults);
         // A commit after --offset would pass the records before it.
@@ -313,16 +325,19 @@ public final class ConsumeCommand extends MoldauCommand {
             pollLimit.reset();
             var records = consumer.poll(POLL_TIMEOUT);
             printer.sample(records);
-            for (var record : records) {
-                if (printer.printed() < count
-                        && !shutdown.isRequested()
-                        && partitions.isBeforeEnd(record)) {
-                    boolean isPrinted = printer.print(record, out);
-                    if (progress != null) {
-                        progress.onPrinted(record, isPrinted ? out.endRecord() : out.written());
+            for (var partition : records.partitions()) {
+                long bound = partitions.surelyBeforeEnd(partition);
+                for (var record : records.records(partition)) {
+                    if (printer.printed() < count
+                            && !shutdown.isRequested()
+                            && (record.offset() < bound || partitions.isBeforeEnd(record))) {
+                        boolean isPrinted = printer.print(record, out);
+                        if (progress != null) {
+                            progress.onPrinted(record, isPrinted ? out.endRecord() : out.written());
+                        }
+                    } else if (progress != null) {
+                        progress.onWithheld(record);
                     }
-                } else if (progress != null) {
-                    progress.onWithheld(record);
                 }
             }
             out.flush();
@@ -333,7 +348,7 @@ public final class ConsumeCommand extends MoldauCommand {
             }
             if (progress != null) {
                 progress.onCaughtUp(out.written());
-                progress.commit(out.delivered());
+                progress.commitSoon(out::delivered);
             }
         }
         if (progress != null) {

@@ -165,6 +165,11 @@ final class ConsumedPartitions {
         }
     }
 
+    /// Returns an offset below which [#isBeforeEnd] need not be called.
+    long surelyBeforeEnd(TopicPartition partition) {
+        return end == null ? Long.MAX_VALUE : ends == null ? 0 : endOf(partition);
+    }
+
     /// Stops fetching a partition at its end, after which it may have any number of records.
     boolean isBeforeEnd(ConsumerRecord<?, ?> record) {
         if (end == null) {

@@ -8,8 +8,6 @@ import io.moldau.broker.records.file.RecordReader;
 import io.moldau.broker.records.value.Bytes;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.env.TextFile;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -23,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class LineRecordReader implements RecordReader {
     private static final byte[] BYTE_ORDER_MARK = "\ufeff".getBytes(UTF_8);
 
-    private final InputStream in;
+    private final ByteLines lines;
     private final @Nullable String delimiter;
+    private final byte[] delimiterBytes;
     private final boolean emptyIsNull;
     private final InputRecord.Encoders encoders;
-    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
     private long line;
     private boolean keptByteOrderMark;
     private boolean keptCarriageReturn;
@@ -39,8 +37,9 @@ final class LineRecordReader implements RecordReader {
             @Nullable String delimiter,
             boolean emptyIsNull,
             InputRecord.Encoders encoders) {
-        this.in = new BufferedInputStream(in, 1 << 16);
+        lines = new ByteLines(in);
         this.delimiter = delimiter;
+        delimiterBytes = delimiter == null ? new byte[0] : delimiter.getBytes(UTF_8);
         this.emptyIsNull = emptyIsNull;
         this.encoders = encoders;
     }
@@ -82,7 +81,6 @@ final class LineRecordReader implements RecordReader {
         }
         byte[] key = null;
         if (delimiter != null) {
-            byte[] delimiterBytes = delimiter.getBytes(UTF_8);
             int at = indexOf(value, delimiterBytes);
             if (at < 0) {
                 throw new CodecException(
@@ -117,7 +115,10 @@ final class LineRecordReader implements RecordReader {
     /// @return -1 if the line does not contain the bytes
     private static int indexOf(byte[] line, byte[] target) {
         for (int i = 0; i <= line.length - target.length; i++) {
-            if (Arrays.equals(line, i, i + target.length, target, 0, target.length)) {
+            if (target.length == 0
+                    || (line[i] == target[0]
+                            && Arrays.equals(
+                                    line, i, i + target.length, target, 0, target.length))) {
                 return i;
             }
         }
@@ -140,17 +141,11 @@ final class LineRecordReader implements RecordReader {
     /// Returns the line without its line feed, or null at the end of the input. Text that is
     /// encoded also loses a carriage return and a byte order mark.
     private byte @Nullable [] readLine() throws IOException {
-        buffer.reset();
-        int b = in.read();
-        if (b < 0) {
+        var bytes = lines.next();
+        if (bytes == null) {
             return null;
         }
         line++;
-        while (b >= 0 && b != '\n') {
-            buffer.write(b);
-            b = in.read();
-        }
-        var bytes = buffer.toByteArray();
         boolean isFirstEncoded = (delimiter == null ? values() : keys()).hasFormat();
         boolean hasMark = line == 1 && hasUtf8Mark(bytes);
         boolean hasReturn = bytes.length > 0 && bytes[bytes.length - 1] == '\r';

@@ -41,6 +41,9 @@ final class PollLimit {
                         throw new SerializationException("the poll is full");
                     }
                     current = headers;
+                    for (var header : headers.toArray()) {
+                        bytes += header.value() == null ? 0 : header.value().length;
+                    }
                 }
                 bytes += data == null ? 0 : data.remaining();
                 return data == null ? null : Bytes.toArray(data);

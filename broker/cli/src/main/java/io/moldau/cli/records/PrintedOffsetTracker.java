@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -15,6 +17,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
+import org.jspecify.annotations.Nullable;
 
 /// Tracks and commits the offsets of the records that were printed, as opposed to fetched.
 ///
@@ -25,6 +28,8 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
     /// @param isRecord false for a position that has advanced without a record
     private record Printed(
             TopicPartition partition, OffsetAndMetadata next, long outputEnd, boolean isRecord) {}
+
+    private static final long COMMIT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Consumer<?, ?> consumer;
     private final Queue<Printed> uncommitted = new ArrayDeque<>();
@@ -37,6 +42,11 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
 
     /// Includes the records of revoked partitions, which their next owner repeats.
     private final AtomicLong uncommittedRecords = new AtomicLong();
+
+    private long nextCommitNanos = System.nanoTime();
+
+    /// The argument of a [#commitSoon] that has not been followed by a commit.
+    private @Nullable LongSupplier deferred;
 
     public PrintedOffsetTracker(Consumer<?, ?> consumer) {
         this.consumer = consumer;
@@ -92,8 +102,21 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
         return new TopicPartition(record.topic(), record.partition());
     }
 
+    /// Like [#commit], but shortly after a commit it leaves the records to a later call, or to the
+    /// revocation of their partitions. A commit and the sync of a file take much longer than a
+    /// poll.
+    public void commitSoon(LongSupplier bytes) {
+        if (System.nanoTime() - nextCommitNanos < 0) {
+            deferred = bytes;
+        } else {
+            commit(bytes.getAsLong());
+            nextCommitNanos = System.nanoTime() + COMMIT_INTERVAL_NANOS;
+        }
+    }
+
     /// Commits the records that end within the first `bytes` of the output.
     public void commit(long bytes) {
+        deferred = null;
         var offsets = new HashMap<TopicPartition, OffsetAndMetadata>();
         long records = 0;
         for (var printed : uncommitted) {
@@ -126,6 +149,17 @@ public final class PrintedOffsetTracker implements ConsumerRebalanceListener {
     /// The new owner of the partitions resumes from the committed offsets.
     @Override
     public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+        try {
+            if (deferred != null) {
+                commit(deferred.getAsLong());
+            }
+        } finally {
+            onPartitionsLost(partitions);
+        }
+    }
+
+    @Override
+    public void onPartitionsLost(Collection<TopicPartition> partitions) {
         uncommitted.removeIf(printed -> partitions.contains(printed.partition));
         partitions.forEach(tracked::remove);
         partitions.forEach(withheld::remove);

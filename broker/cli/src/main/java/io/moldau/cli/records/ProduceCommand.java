@@ -11,7 +11,7 @@ import io.moldau.broker.records.registry.SchemaLookupException;
 import io.moldau.broker.records.registry.TopicRegistry;
 import io.moldau.broker.records.value.CodecException;
 import io.moldau.broker.validation.rule.ValidationRule;
-import io.moldau.cli.common.ByteClients;
+import io.moldau.cli.common.BulkProducer;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.ClientOptions;
 import io.moldau.cli.common.ExitStatus;
@@ -34,7 +34,6 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigDef;
@@ -162,7 +161,7 @@ public final class ProduceCommand extends MoldauCommand {
     private ImportRetention retention;
     private InputRecord.Encoders encoders;
     private byte @Nullable [] commonKey;
-    private List<Header> commonHeaders;
+    private Header[] commonHeaders;
     private int partitionCount;
     private int requestBytesMax;
 
@@ -186,7 +185,7 @@ public final class ProduceCommand extends MoldauCommand {
         try (var registry = encoding.registry(properties);
                 var own = new ListenerRegistry(properties)) {
             ownRegistry = own;
-            commonHeaders = parsedHeaders();
+            commonHeaders = parsedHeaders().toArray(Header[]::new);
             probe = new SubjectProbe(client, properties, topic, registry);
 
             encoders =
@@ -196,7 +195,7 @@ public final class ProduceCommand extends MoldauCommand {
                                     encoding.otherRegistry(properties),
                                     topic,
                                     probe::subjects),
-                            commonHeaders,
+                            List.of(commonHeaders),
                             this::printNotice);
             client.checkConnection(properties);
             // While the producer is created. The probe's connection also shows the role.
@@ -281,12 +280,13 @@ public final class ProduceCommand extends MoldauCommand {
     }
 
     private int produce(Properties properties) throws Exception {
-        try (var producer = ByteClients.producer(properties)) {
+        try (var producer = new BulkProducer(properties, topic)) {
             requirePrimary();
             encodeCommonKey();
             long total = source.isRepeatable() ? check(producer, properties) : -1;
             try (var in = source.open();
-                    var leaders = new ProducerLeaderWatch(session(), producer, topic, partition)) {
+                    var leaders =
+                            new ProducerLeaderWatch(session(), producer::partitions, partition)) {
                 send(producer, leaders, reader(in), total);
             }
         }
@@ -387,8 +387,7 @@ public final class ProduceCommand extends MoldauCommand {
     }
 
     /// Reads the whole file, and returns the number of records to send.
-    private long check(KafkaProducer<byte[], byte[]> producer, Properties properties)
-            throws Exception {
+    private long check(BulkProducer producer, Properties properties) throws Exception {
         var limits = TopicLimits.find(client, topic, properties);
         validator = limits.isPresent() ? newValidator() : null;
         try (var in = source.open()) {
@@ -396,7 +395,7 @@ public final class ProduceCommand extends MoldauCommand {
             long count = 0;
             try {
                 for (var input = reader.next(); input != null; input = reader.next()) {
-                    var record = record(() -> producer.partitionsFor(topic).size(), input);
+                    var record = record(() -> producer.partitions().size(), input);
                     if (!input.isUncommitted()) {
                         limits.ifPresent(each -> each.check(record));
                         validate(record);
@@ -415,13 +414,11 @@ public final class ProduceCommand extends MoldauCommand {
 
     /// @param total -1 if it is unknown
     private void send(
-            KafkaProducer<byte[], byte[]> producer,
-            ProducerLeaderWatch leaders,
-            RecordReader reader,
-            long total)
+            BulkProducer producer, ProducerLeaderWatch leaders, RecordReader reader, long total)
             throws IOException {
         var results = new ProduceResults();
         var progress = new ProgressLine(session());
+        IntSupplier partitions = () -> producer.partitions().size();
         long skipped = 0;
         CodecException invalid = null;
         try {
@@ -433,21 +430,20 @@ public final class ProduceCommand extends MoldauCommand {
                 if (input.isUncommitted()) {
                     skipped++;
                 } else {
-                    var record = record(() -> producer.partitionsFor(topic).size(), input);
+                    var record = record(partitions, input);
                     if (total < 0) {
                         retention.requireKept(record);
                     }
-                    var _ = producer.send(record, results.forLine(reader.line()));
+                    producer.send(record, results.forLine(reader.line()));
                     if (!results.hasFailed()) {
                         leaders.afterSend();
                     }
                 }
                 if (read % PROGRESS_RECORDS == 0 && (total >= 0 || session().terminal())) {
                     progress.show(
-                            "%s%s records sent"
-                                    .formatted(
-                                            results.acknowledged(),
-                                            total < 0 ? "" : " of " + total));
+                            results.acknowledged()
+                                    + (total < 0 ? "" : " of " + total)
+                                    + " records sent");
                 }
             }
         } catch (CodecException e) {
@@ -529,8 +525,10 @@ public final class ProduceCommand extends MoldauCommand {
                         importOptions.timestampMs(input.timestampMs()),
                         key == null ? input.key() : commonKey,
                         input.value(),
-                        input.headers());
-        commonHeaders.forEach(record.headers()::add);
+                        input.headers().isEmpty() ? null : input.headers());
+        for (var header : commonHeaders) {
+            record.headers().add(header);
+        }
         // The producer's own estimate, with which it would reject the record after sending earlier
         // ones.
         int bytes =

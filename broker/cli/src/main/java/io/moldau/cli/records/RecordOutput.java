@@ -1,5 +1,6 @@
 package io.moldau.cli.records;
 
+import io.moldau.broker.text.JsonOutput;
 import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.OutputTarget;
@@ -30,11 +31,21 @@ public final class RecordOutput extends OutputStream {
 
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(10);
 
+    private static final int BUFFER_BYTES = 1 << 16;
+
     private final PrintStream out;
     private final PrintStream err;
     private final OutputTarget target;
     private final boolean isTerminal;
+
+    private final JsonOutput json = new JsonOutput(this);
     private final OutputStream literals = new Literals();
+
+    /// Saves the two locks of each write to `out`, once the output is large. A terminal has none,
+    /// so that notices stay in their place.
+    private byte[] buffer = new byte[0];
+
+    private int buffered;
     private long written;
     private long flushed;
     private long synced;
@@ -74,6 +85,11 @@ public final class RecordOutput extends OutputStream {
         return literals;
     }
 
+    /// Returns an output that drains into this one.
+    JsonOutput json() {
+        return json;
+    }
+
     private final class Literals extends OutputStream {
         @Override
         public void write(int b) {
@@ -87,13 +103,30 @@ public final class RecordOutput extends OutputStream {
     }
 
     private void writeUnchanged(int b) {
-        out.write(b);
-        written++;
+        writeUnchanged(new byte[] {(byte) b}, 0, 1);
     }
 
     private void writeUnchanged(byte[] bytes, int offset, int length) {
-        out.write(bytes, offset, length);
+        if (length > buffer.length - buffered) {
+            drain();
+            if (buffer.length == 0 && !isTerminal && written >= BUFFER_BYTES) {
+                buffer = new byte[BUFFER_BYTES];
+            }
+        }
+        if (length > buffer.length) {
+            out.write(bytes, offset, length);
+        } else {
+            System.arraycopy(bytes, offset, buffer, buffered, length);
+            buffered += length;
+        }
         written += length;
+    }
+
+    private void drain() {
+        if (buffered > 0) {
+            out.write(buffer, 0, buffered);
+            buffered = 0;
+        }
     }
 
     /// Marks the end of a record.
@@ -152,6 +185,7 @@ public final class RecordOutput extends OutputStream {
 
     @Override
     public void flush() {
+        drain();
         out.flush();
         if (!out.checkError()) {
             flushed = written;
@@ -160,6 +194,7 @@ public final class RecordOutput extends OutputStream {
 
     /// Returns true if a write has failed, or the reading process has closed the pipe.
     public boolean isClosed() {
+        drain();
         return isAbandoned || out.checkError();
     }
 

@@ -27,7 +27,6 @@ import io.moldau.cli.text.RecordFormat;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -167,7 +166,8 @@ final class RecordPrinter {
 
     /// Throws as [#print] would for a selected record, but prints and counts nothing.
     void check(ConsumerRecord<byte[], byte[]> record) {
-        var cause = failureOf(decode(viewOf(record)).values());
+        var view = viewOf(record);
+        var cause = failureOf(decode(view, RecordPart.KEY), decode(view, RecordPart.VALUE));
         if (cause != null) {
             requireContinuation(cause, format == Format.TABLE);
         }
@@ -190,21 +190,23 @@ final class RecordPrinter {
         if (!isSelected(view)) {
             return false;
         }
-        var decoded = decode(view);
+        var key = decode(view, RecordPart.KEY);
+        var value = decode(view, RecordPart.VALUE);
         if (selector.selectsOnlyUndecodable()) {
             // The user has asked for these records, so their bytes are printed, without a failure.
-            decoded.values().removeIf(Decoded.Failed.class::isInstance);
+            key = key instanceof Decoded.Failed ? null : key;
+            value = value instanceof Decoded.Failed ? null : value;
             if (format != Format.JSON && view.check() instanceof Decodability.Fails(var reason)) {
                 notice(reason.getMessage());
             }
         }
-        var cause = failureOf(decoded.values());
+        var cause = failureOf(key, value);
         if (cause != null) {
             // JSON and CSV have the bytes of such a record.
             onFailure(cause, format == Format.TABLE);
         }
         switch (format) {
-            case JSON -> RecordJson.write(view, null, out);
+            case JSON -> RecordJson.write(view, null, out.json());
             case CSV -> {
                 if (!fitsInRow(record)) {
                     onFailure(tooLargeForRow(), true);
@@ -216,7 +218,7 @@ final class RecordPrinter {
                 if (cause != null) {
                     return false;
                 }
-                text.write(withDecodedParts(record, decoded), out, out.literals());
+                text.write(withDecodedParts(record, key, value), out, out.literals());
             }
         }
         printed++;
@@ -235,13 +237,14 @@ final class RecordPrinter {
                 decoders(record.topic()));
     }
 
-    private Map<RecordPart, Decoded> decode(RecordView view) {
-        var decoded = new EnumMap<RecordPart, Decoded>(RecordPart.class);
+    /// Returns null if the part is null, or is not printed in its decoded form.
+    private @Nullable Decoded decode(RecordView view, RecordPart part) {
+        if (!decodedParts.contains(part)) {
+            return null;
+        }
         // Another program may produce the text again, and does not get the bytes with it.
         boolean replacesBytes = format == Format.TABLE && !session.terminal();
-        decodedParts.forEach(part ->
-                decoded.put(part, replacesBytes ? view.lossless(part) : view.decoded(part)));
-        return decoded;
+        return replacesBytes ? view.lossless(part) : view.decoded(part);
     }
 
     private boolean isSelected(RecordView view) {
@@ -255,14 +258,17 @@ final class RecordPrinter {
     }
 
     /// Returns why a part does not have the format that the user selected, or else null.
-    private static @Nullable CodecException failureOf(Collection<Decoded> parts) {
-        for (var part : parts) {
-            if (part instanceof Decoded.Failed(var cause, var isGuess)
-                    && (!isGuess || cause instanceof SchemaLookupException)) {
-                return cause;
-            }
-        }
-        return null;
+    private static @Nullable CodecException failureOf(
+            @Nullable Decoded key, @Nullable Decoded value) {
+        var ofKey = failureOf(key);
+        return ofKey != null ? ofKey : failureOf(value);
+    }
+
+    private static @Nullable CodecException failureOf(@Nullable Decoded part) {
+        return part instanceof Decoded.Failed(var cause, var isGuess)
+                        && (!isGuess || cause instanceof SchemaLookupException)
+                ? cause
+                : null;
     }
 
     private static boolean fitsInRow(ConsumerRecord<byte[], byte[]> record) {
@@ -277,7 +283,7 @@ final class RecordPrinter {
     }
 
     private ConsumerRecord<byte[], byte[]> withDecodedParts(
-            ConsumerRecord<byte[], byte[]> record, Map<RecordPart, Decoded> decoded) {
+            ConsumerRecord<byte[], byte[]> record, @Nullable Decoded key, @Nullable Decoded value) {
         return new ConsumerRecord<>(
                 record.topic(),
                 record.partition(),
@@ -286,8 +292,8 @@ final class RecordPrinter {
                 record.timestampType(),
                 record.serializedKeySize(),
                 record.serializedValueSize(),
-                shown(RecordPart.KEY, record.key(), decoded.get(RecordPart.KEY)),
-                shown(RecordPart.VALUE, record.value(), decoded.get(RecordPart.VALUE)),
+                shown(RecordPart.KEY, record.key(), key),
+                shown(RecordPart.VALUE, record.value(), value),
                 record.headers(),
                 Optional.empty());
     }

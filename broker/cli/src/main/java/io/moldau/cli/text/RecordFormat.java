@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
@@ -28,16 +28,16 @@ public final class RecordFormat {
     private static final String FIELDS = "tpoksKSRTh";
 
     sealed interface Part {
-        /// Literal bytes of the format, each stored as one ISO 8859-1 character.
-        record Literal(String bytes) implements Part {}
+        @SuppressWarnings("ArrayRecordComponent") // Only fields are looked up.
+        record Literal(byte[] bytes) implements Part {}
 
         record Field(char letter) implements Part {}
     }
 
-    private final List<Part> parts;
+    private final Part[] parts;
 
     private RecordFormat(List<Part> parts) {
-        this.parts = List.copyOf(parts);
+        this.parts = parts.toArray(Part[]::new);
     }
 
     /// @throws IllegalArgumentException the format is invalid; the message is for the user
@@ -89,10 +89,8 @@ public final class RecordFormat {
         for (var part : parts) {
             switch (part) {
                 case Part.Field(var letter) -> text.append('%').append(letter);
-                case Part.Literal(var bytes) -> {
-                    bytes.chars()
-                            .forEach(b -> text.append(String.format(Locale.ROOT, "\\x%02x", b)));
-                }
+                case Part.Literal(var bytes) ->
+                        text.append(HexFormat.of().withPrefix("\\x").formatHex(bytes));
             }
         }
         return text.toString();
@@ -100,7 +98,7 @@ public final class RecordFormat {
 
     /// Whether the format contains `%` followed by `letter`.
     public boolean hasField(char letter) {
-        return parts.contains(new Part.Field(letter));
+        return List.of(parts).contains(new Part.Field(letter));
     }
 
     /// @param literals receives the bytes of the format itself
@@ -108,10 +106,10 @@ public final class RecordFormat {
             ConsumerRecord<byte[], byte[]> record, OutputStream out, OutputStream literals)
             throws IOException {
         for (var part : parts) {
-            switch (part) {
-                case Part.Literal(var bytes) ->
-                        literals.write(bytes.getBytes(StandardCharsets.ISO_8859_1));
-                case Part.Field(var letter) -> writeField(letter, record, out);
+            if (part instanceof Part.Literal(var bytes)) {
+                literals.write(bytes);
+            } else if (part instanceof Part.Field(var letter)) {
+                writeField(letter, record, out);
             }
         }
     }
@@ -202,7 +200,7 @@ public final class RecordFormat {
 
         void moveTo(List<Part> parts) {
             if (bytes.size() > 0) {
-                parts.add(new Part.Literal(bytes.toString(StandardCharsets.ISO_8859_1)));
+                parts.add(new Part.Literal(bytes.toByteArray()));
                 bytes.reset();
             }
         }

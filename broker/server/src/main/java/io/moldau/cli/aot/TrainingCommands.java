@@ -3,6 +3,7 @@ package io.moldau.cli.aot;
 import io.moldau.cli.Main;
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.ExitStatus;
+import io.moldau.cli.common.NoMBeans;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -17,6 +18,10 @@ import java.util.stream.IntStream;
 final class TrainingCommands {
     private static final int ROUNDS = 3;
     private static final int RECORDS = 1000;
+
+    /// Enough for the producer to enlarge its batches.
+    private static final int BULK_RECORDS = 20_000;
+
     private static final PrintStream NULL_OUTPUT =
             new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
 
@@ -37,6 +42,7 @@ final class TrainingCommands {
     /// Also runs the common administrative commands once.
     static void runAll(String broker) {
         runClients(broker);
+        transferInBulk(broker);
         for (var line :
                 List.of(
                         "topics list",
@@ -65,6 +71,18 @@ final class TrainingCommands {
                 "produce training -K : -z %s -b %s".formatted(codecs[round], broker));
         run("consume training -e -f %t/%p@%o:%k=%s\\n -b " + broker);
         run("consume training -e -G readers -b " + broker);
+    }
+
+    private static void transferInBulk(String broker) {
+        var _ = new NoMBeans().newMBeanServer("", null, null);
+        run("topics create bulk --partitions 3 -b " + broker);
+        var line = "{\"id\":1234567,\"name\":\"training\",\"price\":12.5,\"paid\":true}\n";
+        run(
+                new ByteArrayInputStream(
+                        line.repeat(BULK_RECORDS).getBytes(StandardCharsets.UTF_8)),
+                "produce bulk -b " + broker);
+        run("consume bulk -e -b " + broker);
+        run("consume bulk -e --format json -b " + broker);
     }
 
     static void run(String line) {

@@ -171,7 +171,9 @@ public final class StraysCommand extends CommandGroup {
             check(stray, settings);
             StrayRecords.Skipped skipped;
             try (var producer = ByteClients.producer(settings);
-                    var leaders = new ProducerLeaderWatch(session(), producer, topic, partition)) {
+                    var leaders =
+                            new ProducerLeaderWatch(
+                                    session(), () -> producer.partitionsFor(topic), partition)) {
                 skipped =
                         StrayRecords.forEach(
                                 stray,

@@ -213,9 +213,9 @@ final class AvroDatums {
         var record = new GenericData.Record(schema);
         for (var field : schema.getFields()) {
             var at = child(path, field.name());
-            if (fields.containsKey(field.name())) {
-                record.put(
-                        field.pos(), convert(field.schema(), fields.get(field.name()), at, depth));
+            var value = fields.get(field.name());
+            if (value != null || fields.containsKey(field.name())) {
+                record.put(field.pos(), convert(field.schema(), value, at, depth));
             } else if (field.hasDefaultValue()) {
                 budget.addElement(depth);
                 record.put(field.pos(), GenericData.get().getDefaultValue(field));

@@ -1,0 +1,71 @@
+package io.moldau.broker.app;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.moldau.cli.CommandResult;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BulkProduceTest {
+    private static final int DEFAULT_BATCH_BYTES = 16 << 10;
+    private static final String INPUT =
+            IntStream.range(0, 700)
+                    .mapToObj(number -> number + "x".repeat(7_000) + "\n")
+                    .collect(Collectors.joining());
+
+    @TempDir Path directory;
+    private final InProcessNodes nodes = new InProcessNodes();
+
+    @BeforeEach
+    void start() {
+        nodes.start(1, Map.of("log.dir", directory.toString(), "admin.listen", "none"));
+    }
+
+    @AfterEach
+    void stop() {
+        nodes.close();
+    }
+
+    private String run(String line, String input) {
+        return CommandResult.of(
+                        line + " -b " + InProcessNodes.address(nodes.node(1)),
+                        new ByteArrayInputStream(input.getBytes(UTF_8)))
+                .assertSuccess();
+    }
+
+    /// Also checks that the topic has all lines, in their order.
+    private int largestBatch(String topic, String topicOptions, String options) throws IOException {
+        run("topics create " + topic + " --partitions 1" + topicOptions, "");
+        run("produce " + topic + options, INPUT);
+        assertThat(run("consume " + topic + " -e", "").strip()).isEqualTo(INPUT.strip());
+
+        var segment = directory.resolve(topic + "-0").resolve("0".repeat(20) + ".log");
+        int largest = 0;
+        for (var batch :
+                MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment)))
+                        .batches()) {
+            largest = Math.max(largest, batch.sizeInBytes());
+        }
+        return largest;
+    }
+
+    @Test
+    void aLargeInputHasLargeBatchesWithinTheLimitsOfTheTopicAndTheUser() throws IOException {
+        assertThat(largestBatch("usual", "", "")).isBetween(DEFAULT_BATCH_BYTES + 1, 512 << 10);
+        assertThat(largestBatch("small", " -c max.message.bytes=100000", ""))
+                .isLessThanOrEqualTo(50_000);
+        assertThat(largestBatch("own", "", " -X batch.size=15000")).isLessThanOrEqualTo(15_000);
+    }
+}
