@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 public interface ObjectContent {
     long sizeBytes();
 
-    /// Fills the remaining bytes of `target` from `position`.
+    /// Fills the remaining bytes of `target` from `position`. Only the calling thread may use
+    /// `target`, and only during the call.
     void read(long position, ByteBuffer target) throws IOException;
 
     /// Wraps `bytes` without copying them.
