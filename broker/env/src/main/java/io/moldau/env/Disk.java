@@ -40,6 +40,15 @@ public interface Disk {
     /// sync, which then reports them.
     default void writeBack(Path path, FileChannel file) {}
 
+    /// Has a small range of a file written to the disk soon, without waiting for it. Otherwise the
+    /// operating system writes the changes of many seconds at once, and every sync waits for them.
+    /// This makes nothing durable, and leaves a write error for the file's next sync to report.
+    ///
+    /// @return false if too many ranges wait, or the disk has no such operation
+    default boolean tryWriteBehind(Path file, long position, long bytes) {
+        return false;
+    }
+
     /// Returns the names in a directory in no particular order, or an empty list if the directory
     /// does not exist.
     List<String> list(Path directory);

@@ -24,8 +24,11 @@ public final class LinuxCalls {
         /// `O_RDONLY | O_CLOEXEC`
         static final int READ_ONLY = 0x80000;
 
-        /// `SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER`
-        static final int WRITE_AND_WAIT = 2 | 4;
+        /// `SYNC_FILE_RANGE_WRITE`
+        static final int WRITE = 2;
+
+        /// `SYNC_FILE_RANGE_WAIT_AFTER`
+        static final int WAIT_AFTER = 4;
 
         static final MethodHandle OPEN =
                 link(
@@ -63,57 +66,67 @@ public final class LinuxCalls {
     ///
     /// @param continuesAt whether to write the step at a position
     static void writeBack(Path file, long stepBytes, LongPredicate continuesAt) {
-        if (!IS_LINUX) {
-            return;
-        }
-        try (var arena = Arena.ofConfined()) {
-            int descriptor =
-                    (int)
-                            Files.OPEN.invokeExact(
-                                    arena.allocateFrom(file.toString()), Files.READ_ONLY);
-            if (descriptor >= 0) {
-                try {
-                    writeBack(descriptor, stepBytes, continuesAt);
-                } finally {
-                    int _ = (int) Files.CLOSE.invokeExact(descriptor);
-                }
-            }
-        } catch (Throwable e) {
-            logFailure("sync_file_range", e);
-        }
+        var _ = callOn(file, "sync_file_range", open -> writeBack(open, stepBytes, continuesAt));
     }
 
-    private static void writeBack(int descriptor, long stepBytes, LongPredicate continuesAt)
+    private static int writeBack(int descriptor, long stepBytes, LongPredicate continuesAt)
             throws Throwable {
         int result = 0;
         for (long at = 0; result == 0 && continuesAt.test(at); at += stepBytes) {
-            result =
-                    (int)
-                            Files.SYNC_FILE_RANGE.invokeExact(
-                                    descriptor, at, stepBytes, Files.WRITE_AND_WAIT);
+            result = syncFileRange(descriptor, at, stepBytes, Files.WRITE | Files.WAIT_AFTER);
         }
+        return result;
+    }
+
+    /// Starts to write the dirty pages of a range. It does not wait for them, because the kernel
+    /// would then report a write error to this call instead of a later sync.
+    static void startWriteBack(Path file, long position, long bytes) {
+        var _ =
+                callOn(
+                        file,
+                        "sync_file_range",
+                        descriptor -> syncFileRange(descriptor, position, bytes, Files.WRITE));
+    }
+
+    private static int syncFileRange(int descriptor, long position, long bytes, int flags)
+            throws Throwable {
+        return (int) Files.SYNC_FILE_RANGE.invokeExact(descriptor, position, bytes, flags);
     }
 
     /// Returns true if the directory's file system was synced without an error.
     static boolean syncFileSystem(Path directory) {
-        if (!IS_LINUX || !reportsSyncErrors(System.getProperty("os.version"))) {
+        return reportsSyncErrors(System.getProperty("os.version"))
+                && callOn(
+                        directory,
+                        "syncfs",
+                        descriptor -> (int) Files.SYNCFS.invokeExact(descriptor));
+    }
+
+    @FunctionalInterface
+    private interface FileCall {
+        int run(int descriptor) throws Throwable;
+    }
+
+    /// Returns true if the file could be opened, and the call returned 0.
+    private static boolean callOn(Path file, String name, FileCall call) {
+        if (!IS_LINUX) {
             return false;
         }
         try (var arena = Arena.ofConfined()) {
             int descriptor =
                     (int)
                             Files.OPEN.invokeExact(
-                                    arena.allocateFrom(directory.toString()), Files.READ_ONLY);
+                                    arena.allocateFrom(file.toString()), Files.READ_ONLY);
             if (descriptor < 0) {
                 return false;
             }
             try {
-                return (int) Files.SYNCFS.invokeExact(descriptor) == 0;
+                return call.run(descriptor) == 0;
             } finally {
                 int _ = (int) Files.CLOSE.invokeExact(descriptor);
             }
         } catch (Throwable e) {
-            logFailure("syncfs", e);
+            logFailure(name, e);
             return false;
         }
     }

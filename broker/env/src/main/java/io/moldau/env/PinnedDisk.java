@@ -108,6 +108,11 @@ public final class PinnedDisk implements Disk {
     }
 
     @Override
+    public boolean tryWriteBehind(Path file, long position, long bytes) {
+        return disk.tryWriteBehind(file, position, bytes);
+    }
+
+    @Override
     public List<String> list(Path directory) {
         return query(() -> disk.list(directory));
     }

@@ -29,6 +29,8 @@ enum SystemDisk implements Disk {
     /// How far [#writeBack] follows the appends that arrive meanwhile.
     private static final long FOLLOWED_BYTES_MAX = 128L << 20;
 
+    private static final WriteBehind WRITE_BEHIND = new WriteBehind();
+
     @Override
     public FileChannel create(Path file) {
         return unchecked(() -> FileChannel.open(file, READ, WRITE, CREATE));
@@ -86,6 +88,11 @@ enum SystemDisk implements Disk {
                 path,
                 WRITE_BACK_BYTES,
                 at -> at < endMax && at + WRITE_BACK_BYTES <= unchecked(file::size));
+    }
+
+    @Override
+    public boolean tryWriteBehind(Path file, long position, long bytes) {
+        return WRITE_BEHIND.offer(() -> LinuxCalls.startWriteBack(file, position, bytes));
     }
 
     @Override

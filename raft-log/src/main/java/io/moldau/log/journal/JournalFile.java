@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.DoubleConsumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ final class JournalFile {
     private long salt;
     private @Nullable FileChannel channel;
     private List<Member> members = new ArrayList<>();
-    private int position;
+    private volatile int position;
     private boolean failed;
     private long firstFrameMs;
 
@@ -66,7 +67,9 @@ final class JournalFile {
     }
 
     /// Durably creates the file.
-    void create() {
+    ///
+    /// @param afterStep receives the fraction of the file that is filled
+    void create(DoubleConsumer afterStep) {
         try {
             disk.create(path).close();
             var opened = disk.openUncached(path);
@@ -74,6 +77,7 @@ final class JournalFile {
             for (int at = 0; at < sizeBytes; at += Zeros.BUFFER.capacity()) {
                 int count = Math.min(Zeros.BUFFER.capacity(), sizeBytes - at);
                 write(opened, Zeros.BUFFER.slice(0, count), at);
+                afterStep.accept((double) (at + count) / sizeBytes);
             }
             opened.force(true);
         } catch (IOException e) {
@@ -94,6 +98,11 @@ final class JournalFile {
 
     int remainingBytes() {
         return sizeBytes - position;
+    }
+
+    /// Thread-safe.
+    double usedFraction() {
+        return (double) position / sizeBytes;
     }
 
     boolean hasFailed() {
@@ -122,8 +131,9 @@ final class JournalFile {
             failed = true;
             throw new UncheckedIOException("cannot write " + path, e);
         }
-        position += frame.limit();
-        if (position == sizeBytes) {
+        int end = position + frame.limit();
+        position = end;
+        if (end == sizeBytes) {
             oldestFrameMs = firstFrameMs;
         }
     }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class JournalFiles {
     private static final Logger LOGGER = LoggerFactory.getLogger(JournalFiles.class);
 
     private static final long RETRY_MS = 1_000;
+    private static final long FILL_PAUSE_NANOS = 10_000_000;
     private static final int GROWTH_FACTOR = 4;
 
     /// All files together take about this fraction of the free space at most.
@@ -178,12 +180,24 @@ final class JournalFiles {
             file = new JournalFile(disk, root, nextNumber++, plannedBytes);
         }
         try {
-            file.create();
+            file.create(this::pauseIfAhead);
         } catch (UncheckedIOException e) {
             file.delete();
             throw e;
         }
         return file;
+    }
+
+    /// The sync of a frame also waits for the zeros that were written before it. So a file is
+    /// filled slowly, but fast enough to be ready when half of the current one is used.
+    private void pauseIfAhead(double filledFraction) {
+        double usedFraction;
+        synchronized (this) {
+            usedFraction = current == null || closed ? 0 : current.usedFraction();
+        }
+        if (usedFraction > 0 && 2 * usedFraction < filledFraction) {
+            LockSupport.parkNanos(FILL_PAUSE_NANOS);
+        }
     }
 
     private synchronized void onCreated(@Nullable JournalFile file) {

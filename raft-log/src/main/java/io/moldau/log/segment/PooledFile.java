@@ -29,6 +29,9 @@ public final class PooledFile implements ByteSource {
     private static final int SYNCING = 1;
     private static final int DIRTY = 2;
 
+    static final int WRITE_BEHIND_STEP_BYTES = 256 << 10;
+    private static final int NO_STEP = Integer.MAX_VALUE;
+
     private final Disk disk;
     private final FilePool pool;
     private final Path directory;
@@ -40,6 +43,7 @@ public final class PooledFile implements ByteSource {
     private volatile int progress; // The sync state of the latest write.
     private volatile int generation;
     private volatile int descriptors;
+    private volatile int nextWriteBehindStep = NO_STEP;
     private boolean hasNoOtherLinks; // Checked before the first modification, by the owner.
 
     /// The descriptor that the pool returned last, until a descriptor is closed.
@@ -180,12 +184,33 @@ public final class PooledFile implements ByteSource {
     /// Writes all remaining bytes of a heap or direct buffer.
     public void write(ByteBuffer source, long position) {
         copyIfLinked(Long.MAX_VALUE);
+        int firstStep = (int) (position / WRITE_BEHIND_STEP_BYTES);
+        int endStep = (int) ((position + source.remaining()) / WRITE_BEHIND_STEP_BYTES);
         var file = acquire();
         try {
             file.write(source, position);
         } finally {
             markUnsynced();
             file.release();
+        }
+        if (endStep > firstStep) {
+            writeBehind(firstStep, endStep);
+        }
+    }
+
+    /// Has the complete steps written back, in order, so that the file is not fragmented. The first
+    /// one after a sync waits for the second, because a file that is synced often needs none.
+    private void writeBehind(int firstStep, int endStep) {
+        int step = nextWriteBehindStep;
+        if (step > firstStep) {
+            nextWriteBehindStep = firstStep;
+            return;
+        }
+        var path = path();
+        while (step < endStep
+                && disk.tryWriteBehind(
+                        path, (long) step * WRITE_BEHIND_STEP_BYTES, WRITE_BEHIND_STEP_BYTES)) {
+            nextWriteBehindStep = ++step;
         }
     }
 
@@ -253,6 +278,7 @@ public final class PooledFile implements ByteSource {
     public void force(OpenFile file) {
         try {
             progress = SYNCING; // This sync may not cover writes made from now on.
+            nextWriteBehindStep = NO_STEP;
             file.channel().force(false);
             PROGRESS.compareAndSet(this, SYNCING, SYNCED);
         } catch (IOException e) {
