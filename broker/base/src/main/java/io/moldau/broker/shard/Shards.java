@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -164,6 +165,11 @@ public final class Shards implements AutoCloseable {
     public double busyNanos() {
         double ownNanos = shards.stream().mapToLong(Shard::busyNanos).average().orElse(0);
         return workers == null ? ownNanos : workers.addBusyTime(ownNanos, shards.size());
+    }
+
+    /// Has [#busyNanos] include the time of other threads that serve sockets in place of these.
+    public void countBusyTimeOf(LongSupplier totalNanos) {
+        Objects.requireNonNull(workers, "the shards have no threads").countBusyTimeOf(totalNanos);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.moldau.broker.api.Auditor;
 import io.moldau.broker.api.RequestRouter;
 import io.moldau.broker.quota.ClientQuotas;
 import io.moldau.broker.security.ListenerSecurity;
+import io.moldau.broker.shard.Shard;
 import io.moldau.broker.shard.Shards;
 import io.moldau.broker.traffic.RequestTimes;
 import io.moldau.env.Clock;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -42,13 +44,17 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /// Runs all client listeners of a node. Their connections run on event loops that the caller owns,
-/// which are the node's shards.
+/// which are the node's shards. A listener can have its own instead, and so do the TLS listeners of
+/// a node that also has one without TLS.
 @SuppressWarnings("FutureReturnValueIgnored") // The results of callbacks and timers are unused.
 public final class SocketServer implements AutoCloseable {
     /// The most bytes that a socket accepts beyond those that it can send now. Without a limit, the
     /// node would encrypt several MB for each client that has paused. `sendfile` copies nothing, so
     /// a connection without TLS has a larger [SendWindow].
     private static final long UNSENT_TLS_BYTES_MAX = 128 * 1024;
+
+    /// Each thread needs four of the reserved file descriptors.
+    private static final int TLS_THREADS_MAX = 16;
 
     private static final long MONITOR_INTERVAL_MS = 1_000;
     private static final long HANDSHAKE_IDLE_SECONDS = 60;
@@ -73,8 +79,8 @@ public final class SocketServer implements AutoCloseable {
     private final IoHandlerFactory io;
     private final IoEventLoopGroup loops;
 
-    /// The event loops of the listeners that set their own `num.network.threads`.
-    private final List<Shards> listenerShards = new ArrayList<>();
+    /// The event loops that are not the caller's, by the name of their threads.
+    private final Map<String, Shards> listenerShards = new ConcurrentHashMap<>();
 
     /// A dedicated acceptor thread, so that new connections do not wait in the short listen backlog
     /// while the event loops are busy.
@@ -180,10 +186,9 @@ public final class SocketServer implements AutoCloseable {
             bootstrap.childOption(ChannelOption.SO_SNDBUF, config.sendBufferBytes());
         }
         if (epoll) {
-            boolean isTls = listener.security().get().tls().isPresent();
             bootstrap.childOption(
                     EpollChannelOption.TCP_NOTSENT_LOWAT,
-                    isTls ? UNSENT_TLS_BYTES_MAX : SendWindow.INITIAL_BYTES);
+                    isTls(listener) ? UNSENT_TLS_BYTES_MAX : SendWindow.INITIAL_BYTES);
         }
         var address =
                 listener.host().isEmpty()
@@ -228,12 +233,33 @@ public final class SocketServer implements AutoCloseable {
     }
 
     private IoEventLoopGroup loopsOf(ListenerConfig listener) {
-        if (listener.networkThreads() == 0) {
-            return loops;
+        if (listener.networkThreads() > 0) {
+            return separateLoops("net-" + listener.name(), listener.networkThreads());
         }
-        listenerShards.add(
-                Shards.start(listener.networkThreads(), "net-" + listener.name(), Clock.system()));
-        return listenerShards.getLast().eventLoops();
+        // Handshakes and encryption can use up a thread's share of the processors, after which it
+        // waits for a core however short its turns are.
+        if (isTls(listener) && !config.listeners().stream().allMatch(SocketServer::isTls)) {
+            return separateLoops("net-tls", Math.min(config.networkThreads(), TLS_THREADS_MAX));
+        }
+        return loops;
+    }
+
+    private static boolean isTls(ListenerConfig listener) {
+        return listener.security().get().tls().isPresent();
+    }
+
+    private IoEventLoopGroup separateLoops(String name, int count) {
+        return listenerShards
+                .computeIfAbsent(name, _ -> Shards.start(count, name, Clock.system()))
+                .eventLoops();
+    }
+
+    /// Returns the sum of the busy times of the event loops that are not the caller's.
+    public long separateBusyNanos() {
+        return listenerShards.values().stream()
+                .flatMap(shards -> shards.all().stream())
+                .mapToLong(Shard::busyNanos)
+                .sum();
     }
 
     private static BindFailedException bindFailed(
@@ -294,7 +320,9 @@ public final class SocketServer implements AutoCloseable {
     /// allocated, and a thread drops them only after thousands of further allocations.
     private void trimBufferCaches() {
         var groups =
-                Stream.concat(Stream.of(loops), listenerShards.stream().map(Shards::eventLoops))
+                Stream.concat(
+                                Stream.of(loops),
+                                listenerShards.values().stream().map(Shards::eventLoops))
                         .toList();
         for (var pool : List.of(allocator, PooledByteBufAllocator.DEFAULT)) {
             if (pool.metric().usedDirectMemory()
@@ -441,7 +469,7 @@ public final class SocketServer implements AutoCloseable {
         connections.keySet().forEach(channel -> channel.close().awaitUninterruptibly());
         acceptor.shutdownGracefully(0, CLOSE_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
 
-        listenerShards.forEach(Shards::close);
+        listenerShards.values().forEach(Shards::close);
         handshakeExecutor.shutdown();
         revocations.close();
     }

@@ -62,6 +62,7 @@ record NetworkSubsystem(
                         router,
                         quotas,
                         auditor);
+        shards.countBusyTimeOf(server::separateBusyNanos);
         node.settings().onBrokerConfigChanged(_ -> server.setConnectionLimits(current.get()));
         server.setConnectionLimits(current.get()); // The settings may have changed meanwhile.
         node.quorum()
