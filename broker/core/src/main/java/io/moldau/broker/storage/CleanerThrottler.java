@@ -11,11 +11,15 @@ import java.util.function.DoubleSupplier;
 final class CleanerThrottler implements IoThrottler {
     private static final long PARK_NANOS_MAX = 50_000_000;
 
+    /// The time that the I/O itself and the work on its bytes take counts toward the pause.
+    /// Otherwise even a limit far above the disk's rate would slow the cleaner down.
+    private static final long CREDIT_MS_MAX = 20;
+
     private final Clock clock;
     private final DoubleSupplier bytesPerSecond;
 
-    /// Counts seconds of I/O at the configured rate, because that rate may change. Idle time does
-    /// not accumulate as credit.
+    /// Counts seconds of I/O at the configured rate, because that rate may change. Idle time
+    /// accumulates as credit only up to [#CREDIT_MS_MAX].
     private final RateLimit ioSeconds;
 
     private volatile boolean stopped;
@@ -23,7 +27,7 @@ final class CleanerThrottler implements IoThrottler {
     CleanerThrottler(Clock clock, DoubleSupplier bytesPerSecond) {
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
-        this.ioSeconds = RateLimit.uncapped(1, 0, clock.monotonicNanos());
+        this.ioSeconds = RateLimit.uncapped(1, CREDIT_MS_MAX, clock.monotonicNanos());
     }
 
     void stop() {
