@@ -6,6 +6,7 @@ import io.moldau.log.clean.LogCleaner;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.storage.internals.log.Cleaner;
@@ -113,13 +114,16 @@ public class CompactionBenchmark {
         var job =
                 log.cleaning()
                         .begin(System.currentTimeMillis(), log.logEndOffset(), Long.MAX_VALUE);
-        return new LogCleaner(
-                        job,
-                        new LogCleaner.Memory(MAP_BYTES, IO_BYTES, LOAD_FACTOR),
-                        SEED,
-                        IoThrottler.UNLIMITED,
-                        (group, cleaned) -> log.cleaning().replace(job, group, cleaned))
-                .clean();
+        try (var syncer = Executors.newSingleThreadExecutor()) {
+            return new LogCleaner(
+                            job,
+                            new LogCleaner.Memory(MAP_BYTES, IO_BYTES, LOAD_FACTOR),
+                            SEED,
+                            IoThrottler.UNLIMITED,
+                            (group, cleaned) -> log.cleaning().replace(job, group, cleaned),
+                            syncer)
+                    .clean();
+        }
     }
 
     @Benchmark

@@ -21,7 +21,9 @@ public final class BatchRewriter {
     private static final int VARLONG_BYTES_MAX = 10;
     private static final CompressionType[] CODECS = CompressionType.values();
 
+    /// The retained records, after space for a header.
     private byte[] records = new byte[INITIAL_BYTES];
+
     private final ByteBufferOutputStream compressed = new ByteBufferOutputStream(INITIAL_BYTES);
     private int length;
     private int count;
@@ -36,7 +38,7 @@ public final class BatchRewriter {
     /// @param horizonMs the delete horizon to set; negative to set none
     public ByteBuffer rewrite(
             ByteBuffer original, int at, BatchPayload payload, BitSet retained, long horizonMs) {
-        length = 0;
+        length = BatchLayout.HEADER_BYTES;
         count = retained.cardinality();
         shiftMs = horizonMs < 0 ? 0 : BatchLayout.baseTimestamp(original, at) - horizonMs;
         maxDelta = Long.MIN_VALUE;
@@ -51,15 +53,13 @@ public final class BatchRewriter {
         return batch;
     }
 
-    private void writeWhole(BatchPayload payload, BitSet retained, OutputStream sink)
-            throws IOException {
+    private void collect(BatchPayload payload, BitSet retained) {
         payload.rewind();
         for (int i = 0; payload.next(); i++) {
             if (retained.get(i)) {
                 add(payload.bytes(), payload.records());
             }
         }
-        sink.write(records, 0, length);
     }
 
     private void writeStreamed(ByteBuffer batch, BitSet retained, OutputStream sink)
@@ -117,14 +117,22 @@ public final class BatchRewriter {
         records[length++] = (byte) zigzag;
     }
 
-    private ByteBuffer withRecords(
+    private ByteBuffer uncompressed(
+            ByteBuffer original, int at, BatchPayload payload, BitSet retained) {
+        collect(payload, retained);
+        original.get(at, records, 0, BatchLayout.HEADER_BYTES);
+        return ByteBuffer.wrap(records, 0, length);
+    }
+
+    private ByteBuffer recompressed(
             ByteBuffer original, int at, BatchPayload payload, BitSet retained) {
         compressed.position(0);
         compressed.write(original.slice(at, BatchLayout.HEADER_BYTES));
         var codec = Compression.of(CODECS[BatchLayout.codec(original, at)]).build();
         try (var sink = codec.wrapForOutput(compressed, BatchLayout.MAGIC)) {
             if (payload.isWhole()) {
-                writeWhole(payload, retained, sink);
+                collect(payload, retained);
+                sink.write(records, BatchLayout.HEADER_BYTES, length - BatchLayout.HEADER_BYTES);
             } else {
                 writeStreamed(
                         original.slice(at, (int) BatchLayout.sizeBytes(original, at)),
@@ -134,7 +142,15 @@ public final class BatchRewriter {
         } catch (IOException e) {
             throw new UncheckedIOException(e); // Only the codec can fail; the output is in memory.
         }
-        var batch = compressed.buffer().duplicate().flip();
+        return compressed.buffer().duplicate().flip();
+    }
+
+    private ByteBuffer withRecords(
+            ByteBuffer original, int at, BatchPayload payload, BitSet retained) {
+        var batch =
+                BatchLayout.codec(original, at) == 0
+                        ? uncompressed(original, at, payload, retained)
+                        : recompressed(original, at, payload, retained);
         BatchLayout.putSizeBytes(batch, 0, batch.remaining());
         BatchLayout.putRecordCount(batch, 0, count);
         if (!BatchLayout.hasAppendTime(batch, 0)) {

@@ -32,6 +32,7 @@ final class BatchFilter {
     }
 
     private final OffsetMap map;
+    private final ObsoleteOffsets obsolete;
     private final KeyHashChunk keys;
     private final ProducerLastBatches lastBatches;
     private final Expiration expiration;
@@ -48,12 +49,14 @@ final class BatchFilter {
 
     BatchFilter(
             OffsetMap map,
+            ObsoleteOffsets obsolete,
             KeyHashChunk keys,
             ProducerLastBatches lastBatches,
             Expiration expiration,
             long nowMs,
             long deleteRetentionMs) {
         this.map = map;
+        this.obsolete = obsolete;
         this.keys = keys;
         this.lastBatches = lastBatches;
         this.expiration = expiration;
@@ -113,9 +116,17 @@ final class BatchFilter {
                 return discardRecords(batch, at, retainHeader);
             }
         }
-        return BatchLayout.recordCount(batch, at) == 0
-                ? discardRecords(batch, at, retainHeader)
-                : filterRecords(batch, at, size, retainHeader);
+        int count = BatchLayout.recordCount(batch, at);
+        boolean isCovered = obsolete.covers(batch, at);
+        int obsoleteCount = isCovered ? obsolete.countIn(batch, at) : 0;
+        if (obsoleteCount == count) {
+            return discardRecords(batch, at, retainHeader);
+        }
+        if (isCovered && obsoleteCount == 0 && !obsolete.hasTombstone(batch, at)) {
+            recordsKept += count;
+            return Outcome.KEPT;
+        }
+        return filterRecords(batch, at, size, retainHeader, isCovered);
     }
 
     private boolean isLastOfProducer(ByteBuffer batch, int at, long producerId, boolean control) {
@@ -164,16 +175,20 @@ final class BatchFilter {
         return Outcome.REWRITTEN;
     }
 
-    private Outcome filterRecords(ByteBuffer batch, int at, int size, boolean retainHeader) {
+    private Outcome filterRecords(
+            ByteBuffer batch, int at, int size, boolean retainHeader, boolean isCovered) {
         payload.open(batch, at, size);
         boolean expired = isExpired(batch, at);
         int total = 0;
         boolean tombstone = false;
         retained.clear();
-        while (keys.read(payload)) {
-            map.prefetch(keys);
+        while (keys.read(payload, !isCovered)) {
+            if (!isCovered) {
+                map.prefetch(keys);
+            }
             for (int i = 0; i < keys.count(); i++, total++) {
-                if (!isLatest(i, BatchLayout.baseOffset(batch, at))) {
+                long offset = BatchLayout.baseOffset(batch, at) + keys.offsetDelta(i);
+                if (isCovered ? obsolete.contains(offset) : !isLatest(i, offset)) {
                     continue;
                 }
                 if (expired && !keys.hasValue(i)) {
@@ -203,8 +218,7 @@ final class BatchFilter {
     }
 
     /// Returns true if no later record is known to replace record `index` of the current chunk.
-    private boolean isLatest(int index, long baseOffset) {
-        long offset = baseOffset + keys.offsetDelta(index);
+    private boolean isLatest(int index, long offset) {
         if (offset > map.lastOffset()) {
             return true; // The offset map does not cover this offset yet.
         }

@@ -1,10 +1,14 @@
 package io.moldau.log.clean;
 
 import io.moldau.env.Invariant;
+import io.moldau.env.Tasks;
 import io.moldau.log.batch.BatchLayout;
 import io.moldau.log.segment.Segment;
 import io.moldau.log.segment.SegmentNames;
 import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 
 /// Writes the segment that replaces a group of segments. Its files have the `.cleaned` suffix, so
 /// recovery deletes them after a crash. Not thread-safe.
@@ -14,6 +18,7 @@ final class CleanedSegmentWriter {
     private final IoThrottler throttler;
     private final Segment segment;
     private long nextOffset;
+    private CompletableFuture<?> synced = CompletableFuture.completedFuture(null);
 
     CleanedSegmentWriter(CleanJob job, long baseOffset, ByteBuffer buffer, IoThrottler throttler) {
         this.job = job;
@@ -62,15 +67,36 @@ final class CleanedSegmentWriter {
         throttler.maybeThrottle(count);
     }
 
-    /// Seals the segment, syncs it and its indexes to disk, and returns it.
-    Segment finish() {
+    /// Starts to seal the segment and to sync it and its indexes. Another writer may then use the
+    /// buffer.
+    void finish(Executor syncer) {
         flush();
-        segment.seal();
-        segment.files().force();
-        return segment;
+        synced =
+                CompletableFuture.runAsync(
+                        () -> {
+                            segment.seal();
+                            segment.files().force();
+                        },
+                        syncer);
+    }
+
+    /// Returns true if [#awaitSynced] would not wait. Must follow [#finish].
+    boolean isSyncDone() {
+        return synced.isDone();
+    }
+
+    /// Returns the durable segment. Must follow [#finish].
+    Segment awaitSynced() {
+        try {
+            synced.join();
+            return segment;
+        } catch (CompletionException e) {
+            throw Tasks.asException(e.getCause());
+        }
     }
 
     void abandon() {
+        synced.exceptionally(_ -> null).join();
         segment.files().remove();
     }
 }

@@ -23,15 +23,16 @@ final class KeyHashChunk {
 
     /// Reads the next chunk. Returns false if no records remain.
     ///
+    /// @param hashesKeys false if the caller needs no hashes
     /// @throws io.moldau.log.batch.MalformedBatchException if a record is malformed
-    boolean read(BatchPayload payload) {
+    boolean read(BatchPayload payload, boolean hashesKeys) {
         count = 0;
         var records = payload.records();
         while (count < RECORDS_MAX && payload.next()) {
             offsetDeltas[count] = records.offsetDelta();
             keys[count] = records.hasKey();
             values[count] = records.hasValue();
-            if (records.hasKey()) {
+            if (hashesKeys && records.hasKey()) {
                 lows[count] = hash.low(payload.bytes(), records.keyAt(), records.keyLength());
                 highs[count] = hash.high();
             }

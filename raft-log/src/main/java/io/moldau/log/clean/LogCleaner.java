@@ -9,10 +9,13 @@ import io.moldau.log.segment.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /// Compacts one log. The first pass builds a map from each key to its last offset, covering as much
 /// of the dirty section as fits in memory. The second pass rewrites the segments up to that point
-/// without the obsolete records. Runs on a single thread, which need not be the log's shard thread.
+/// without the obsolete records. Runs on a thread that need not be the log's shard thread. Another
+/// thread may sync a cleaned segment while the next one is written.
 public final class LogCleaner {
     /// Replaces a group of segments with a cleaned segment.
     public interface Swap {
@@ -44,27 +47,49 @@ public final class LogCleaner {
         }
     }
 
+    /// A cleaned segment that is not swapped in yet.
+    private record Replacement(List<CleanSource> group, CleanedSegmentWriter writer) {}
+
     private final CleanJob job;
     private final IoThrottler throttler;
     private final Swap swap;
     private final OffsetMap map;
+    private final ObsoleteOffsets obsolete;
     private final KeyHashChunk keys;
     private final BatchStream stream;
     private final ByteBuffer output;
+    private final Executor syncer;
+    private @Nullable BatchStream prefixStream;
+    private @Nullable Replacement writing;
+    private @Nullable Replacement syncing;
     private AbortedTransactionRanges transactions;
     private int transactionsFrom;
     private long bytesBefore;
     private long bytesAfter;
 
-    /// @param seed the secret for the key hash, which clients must not know
+    /// Creates a cleaner that uses only the calling thread.
     public LogCleaner(CleanJob job, Memory memory, long seed, IoThrottler throttler, Swap swap) {
+        this(job, memory, seed, throttler, swap, Runnable::run);
+    }
+
+    /// @param seed the secret for the key hash, which clients must not know
+    /// @param syncer syncs the cleaned segments
+    public LogCleaner(
+            CleanJob job,
+            Memory memory,
+            long seed,
+            IoThrottler throttler,
+            Swap swap,
+            Executor syncer) {
         this.job = job;
         this.throttler = throttler;
         this.swap = swap;
         this.map = new OffsetMap(job.keysMax(), memory.mapBytes(), memory.loadFactor());
+        this.obsolete = new ObsoleteOffsets(job.firstDirty(), memory.mapBytes());
         this.keys = new KeyHashChunk(KeyHash.seeded(seed));
         this.stream = new BatchStream(memory.ioBytes(), throttler);
         this.output = ByteBuffer.allocate(Math.max(4096, memory.ioBytes()));
+        this.syncer = syncer;
     }
 
     /// @throws CleaningStoppedException if the compaction is cancelled or the log has changed
@@ -79,23 +104,20 @@ public final class LogCleaner {
         var filter =
                 new BatchFilter(
                         map,
+                        obsolete,
                         keys,
                         job.lastBatches(),
                         job.expiration(),
                         job.nowMs(),
                         job.limits().deleteRetentionMs());
-        int index = 0;
-        for (var group : groups(end)) {
-            cleanGroup(group, index, filter);
-            index += group.size();
-        }
+        cleanGroups(groups(end), filter);
         job.awaitSwaps().run();
         return new Result(
                 end,
                 map.size(),
                 filter.recordsRead(),
                 filter.recordsKept(),
-                stream.bytesRead(),
+                stream.bytesRead() + (prefixStream == null ? 0 : prefixStream.bytesRead()),
                 bytesBefore,
                 bytesAfter);
     }
@@ -126,51 +148,96 @@ public final class LogCleaner {
         return groups;
     }
 
-    private void cleanGroup(List<CleanSource> group, int firstIndex, BatchFilter filter) {
-        var writer =
-                new CleanedSegmentWriter(job, group.getFirst().baseOffset(), output, throttler);
-        boolean swapped = false;
+    private void cleanGroups(List<List<CleanSource>> groups, BatchFilter filter) {
         try {
-            boolean changed = group.size() > 1;
-            int lastIndex = group.size() - 1;
-            while (lastIndex > 0 && group.get(lastIndex).sizeBytes() == 0) {
-                lastIndex--;
+            int index = 0;
+            for (var group : groups) {
+                cleanGroup(group, index, filter);
+                index += group.size();
             }
-            for (int i = 0; i < group.size(); i++) {
-                boolean last = i == lastIndex;
-                changed |= filterInto(writer, group.get(i), firstIndex + i, last, filter);
-            }
-            var cleaned = writer.finish();
-            long before = group.stream().mapToLong(CleanSource::sizeBytes).sum();
-            bytesBefore += before;
-            bytesAfter += cleaned.sizeBytes();
-            if (changed) {
-                swapped = swap.replace(group, cleaned);
-                if (!swapped) {
-                    throw new CleaningStoppedException("the log changed during compaction");
-                }
-            }
+            swapIn();
         } finally {
-            if (!swapped) {
-                writer.abandon();
+            try {
+                abandon(writing);
+            } finally {
+                abandon(syncing);
             }
         }
     }
 
-    private boolean filterInto(
-            CleanedSegmentWriter writer,
-            CleanSource source,
-            int index,
-            boolean last,
-            BatchFilter filter) {
-        boolean changed = false;
+    private static void abandon(@Nullable Replacement replacement) {
+        if (replacement != null) {
+            replacement.writer().abandon();
+        }
+    }
+
+    /// A single segment is written only once a batch has changed, because most segments of the
+    /// clean section stay as they are.
+    private void cleanGroup(List<CleanSource> group, int firstIndex, BatchFilter filter) {
+        if (group.size() > 1) {
+            startWriting(group);
+        }
+        int lastIndex = group.size() - 1;
+        while (lastIndex > 0 && group.get(lastIndex).sizeBytes() == 0) {
+            lastIndex--;
+        }
+        for (int i = 0; i < group.size(); i++) {
+            filterSource(group.get(i), firstIndex + i, i == lastIndex, filter);
+        }
+        long before = group.stream().mapToLong(CleanSource::sizeBytes).sum();
+        bytesBefore += before;
+        if (writing == null) {
+            bytesAfter += before;
+            return;
+        }
+        writing.writer().finish(syncer);
+        swapIn();
+        syncing = writing;
+        writing = null;
+        swapInIfSynced();
+    }
+
+    private CleanedSegmentWriter startWriting(List<CleanSource> group) {
+        var writer =
+                new CleanedSegmentWriter(job, group.getFirst().baseOffset(), output, throttler);
+        writing = new Replacement(group, writer);
+        return writer;
+    }
+
+    private void swapInIfSynced() {
+        if (syncing != null && syncing.writer().isSyncDone()) {
+            swapIn();
+        }
+    }
+
+    /// Waits for the segment that is being synced, if any. The swaps are in offset order, or a
+    /// tombstone could disappear before the records that it deletes.
+    private void swapIn() {
+        if (syncing == null) {
+            return;
+        }
+        var cleaned = syncing.writer().awaitSynced();
+        bytesAfter += cleaned.sizeBytes();
+        if (!swap.replace(syncing.group(), cleaned)) {
+            throw new CleaningStoppedException("the log changed during compaction");
+        }
+        syncing = null;
+    }
+
+    private void filterSource(CleanSource source, int index, boolean last, BatchFilter filter) {
         stream.open(source, 0);
         while (stream.next()) {
+            swapInIfSynced();
             var batch = stream.buffer();
             int at = stream.at();
             boolean endsSegment = last && stream.position() + stream.size() == source.sizeBytes();
             var aborted = BatchLayout.isTransactional(batch, at) ? transactionsFrom(index) : null;
-            switch (filterBatch(filter, batch, at, endsSegment, aborted)) {
+            var outcome = filterBatch(filter, batch, at, endsSegment, aborted);
+            if (writing == null && outcome == BatchFilter.Outcome.KEPT) {
+                continue;
+            }
+            var writer = writing == null ? copyPrefix(source, stream.position()) : writing.writer();
+            switch (outcome) {
                 case KEPT -> writer.add(batch, at, stream.size());
                 case REWRITTEN -> {
                     Invariant.check(
@@ -179,12 +246,26 @@ public final class LogCleaner {
                             "compaction has changed the last offset %s of a batch",
                             BatchLayout.lastOffset(batch, at));
                     writer.add(filter.rewritten(), 0, filter.rewritten().remaining());
-                    changed = true;
                 }
-                case DROPPED -> changed = true;
+                case DROPPED -> {}
             }
         }
-        return changed;
+    }
+
+    /// Starts the replacement of `source` with its batches before the file position `end`.
+    private CleanedSegmentWriter copyPrefix(CleanSource source, long end) {
+        var writer = startWriting(List.of(source));
+        if (prefixStream == null) {
+            prefixStream = new BatchStream(output.capacity(), throttler);
+        }
+        prefixStream.open(source, 0);
+        for (long copied = 0; copied < end; copied += prefixStream.size()) {
+            if (!prefixStream.next()) {
+                throw prefixStream.corruptionError("the file has become shorter");
+            }
+            writer.add(prefixStream.buffer(), prefixStream.at(), prefixStream.size());
+        }
+        return writer;
     }
 
     private BatchFilter.Outcome filterBatch(
@@ -263,9 +344,10 @@ public final class LogCleaner {
         private boolean readRecords(ByteBuffer batch, int at) {
             try (payload) {
                 payload.open(batch, at, stream.size());
-                while (keys.read(payload)) {
+                while (keys.read(payload, true)) {
                     map.prefetch(keys);
-                    if (!putChunk(BatchLayout.baseOffset(batch, at))) {
+                    if (!putChunk(
+                            BatchLayout.baseOffset(batch, at), BatchLayout.lastOffset(batch, at))) {
                         return false;
                     }
                 }
@@ -275,13 +357,15 @@ public final class LogCleaner {
             }
         }
 
-        private boolean putChunk(long baseOffset) {
+        private boolean putChunk(long baseOffset, long lastOffset) {
             for (int i = 0; i < keys.count(); i++) {
                 long offset = baseOffset + keys.offsetDelta(i);
-                if (offset >= job.firstDirty()
-                        && keys.hasKey(i)
-                        && !map.put(keys.low(i), keys.high(i), offset)) {
-                    return false;
+                if (offset >= job.firstDirty()) {
+                    if (keys.hasKey(i) && !map.put(keys.low(i), keys.high(i), offset)) {
+                        return false;
+                    }
+                    obsolete.onRecord(offset, baseOffset, lastOffset, keys.hasValue(i));
+                    obsolete.add(keys.hasKey(i) ? map.replacedOffset() : offset);
                 }
             }
             return true;

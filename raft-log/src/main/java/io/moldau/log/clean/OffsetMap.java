@@ -20,6 +20,7 @@ final class OffsetMap {
     private final int entriesMax;
     private int entries;
     private long lastOffset = -1;
+    private long replacedOffset = -1;
     long prefetchSink; // Never read; keeps the JIT compiler from removing the prefetch loads.
 
     /// @param expectedEntries the number of keys to make space for, unless `bytesMax` is reached
@@ -56,9 +57,15 @@ final class OffsetMap {
             slots[slot] = low;
             slots[slot + 1] = high;
         }
+        replacedOffset = slots[slot + 2] - 1;
         slots[slot + 2] = offset + 1;
         lastOffset = offset;
         return true;
+    }
+
+    /// Returns the offset that the last successful [#put] has replaced, or -1 if its key was new.
+    long replacedOffset() {
+        return replacedOffset;
     }
 
     /// Returns the last offset of a key, or -1 if the key is absent.

@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.DoubleAccumulator;
@@ -40,8 +41,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Every `log.cleaner.backoff.ms`, each shard reports which of its logs are due. Each log is then
 /// compacted on a separate thread, which uses the log's shard only to select the segments and to
-/// swap in the cleaned ones. The same threads search the new records for tombstones. No cleaner
-/// thread exists while there is no work.
+/// swap in the cleaned ones, and a second thread to sync them. The cleaner threads also search the
+/// new records for tombstones. No cleaner thread exists while there is no work.
 public final class LogCleanerManager implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogCleanerManager.class);
 
@@ -252,15 +253,17 @@ public final class LogCleanerManager implements AutoCloseable {
             var current = limits.get();
             var memory = current.perThread();
             current.account().reserve(memory.mapBytes());
-            try {
+            try (var syncer =
+                    Executors.newSingleThreadExecutor(
+                            DaemonThreads.named("clean-sync").factory())) {
                 var cleaner =
                         new LogCleaner(
                                 job,
                                 memory,
                                 random.nextLong(),
                                 throttler,
-                                (group, cleaned) ->
-                                        callOnShard(() -> replace(job, group, cleaned)));
+                                (group, cleaned) -> callOnShard(() -> replace(job, group, cleaned)),
+                                syncer);
                 finish(job, cleaner.clean(), startNanos);
                 return true;
             } catch (UncheckedIOException e) {
