@@ -127,6 +127,13 @@ class CleanerWritesTest {
         }
     }
 
+    @Test
+    void theObsoleteOffsetsFitIntoTheMemoryBudgetWithTheMap() {
+        var memory = new LogCleaner.Memory(LogCleaner.Memory.mapBytesWithin(900_000), 4096, 0.9);
+
+        assertThat(memory.reservedBytes()).isEqualTo(900_000);
+    }
+
     /// Kafka accepts such a batch, so an imported log can have one.
     @Test
     void aRecordIsRetainedIfAnObsoleteOneHasTheSameOffsetDelta() {

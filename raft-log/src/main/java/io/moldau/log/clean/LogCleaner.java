@@ -28,7 +28,17 @@ public final class LogCleaner {
     /// @param mapBytes the maximum size of the offset map
     /// @param ioBytes the size of the read buffer, and also of the write buffer
     /// @param loadFactor the maximum load factor of the offset map
-    public record Memory(long mapBytes, int ioBytes, double loadFactor) {}
+    public record Memory(long mapBytes, int ioBytes, double loadFactor) {
+        /// Returns the limit of the offset map for which [#reservedBytes] is at most `bytes`.
+        public static long mapBytesWithin(long bytes) {
+            return bytes / 9 * 8;
+        }
+
+        /// Returns the most memory that the offset map and the obsolete offsets take together.
+        public long reservedBytes() {
+            return mapBytes + ObsoleteOffsets.bytesMax(mapBytes);
+        }
+    }
 
     /// The statistics of a compaction.
     ///

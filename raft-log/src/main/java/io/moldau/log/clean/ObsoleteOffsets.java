@@ -12,8 +12,7 @@ import org.jspecify.annotations.NullMarked;
 /// memory limit are not covered, and the [OffsetMap] decides about them. Not thread-safe.
 @NullMarked
 final class ObsoleteOffsets {
-    /// One offset per this many bytes of the offset map's limit. At two bits for each, that adds at
-    /// most a sixteenth to the limit.
+    /// One offset is covered per this many bytes of the offset map's limit.
     private static final int MAP_BYTES_PER_OFFSET = 4;
 
     private final long firstOffset;
@@ -25,6 +24,11 @@ final class ObsoleteOffsets {
     ObsoleteOffsets(long firstOffset, long mapBytes) {
         this.firstOffset = firstOffset;
         this.endOffset = firstOffset + Math.min(mapBytes / MAP_BYTES_PER_OFFSET, Integer.MAX_VALUE);
+    }
+
+    /// Each of the two sets has a bit per offset, and doubles its array when it grows.
+    static long bytesMax(long mapBytes) {
+        return 2 * 2 * (mapBytes / MAP_BYTES_PER_OFFSET) / Byte.SIZE;
     }
 
     /// Must be called for each dirty record, in the order of the log.

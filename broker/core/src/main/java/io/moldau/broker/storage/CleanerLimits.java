@@ -25,7 +25,8 @@ public record CleanerLimits(
 
     /// Returns the memory limits of one thread.
     LogCleaner.Memory perThread() {
-        long totalDedupeBytes = Math.min(dedupeBytes, account.limitBytes());
+        long totalDedupeBytes =
+                Math.min(dedupeBytes, LogCleaner.Memory.mapBytesWithin(account.limitBytes()));
         int threadCount = Math.max(1, threads);
         return new LogCleaner.Memory(
                 totalDedupeBytes / threadCount,

@@ -252,7 +252,7 @@ public final class LogCleanerManager implements AutoCloseable {
             long startNanos = clock.monotonicNanos();
             var current = limits.get();
             var memory = current.perThread();
-            current.account().reserve(memory.mapBytes());
+            current.account().reserve(memory.reservedBytes());
             try (var syncer =
                     Executors.newSingleThreadExecutor(
                             DaemonThreads.named("clean-sync").factory())) {
@@ -269,7 +269,7 @@ public final class LogCleanerManager implements AutoCloseable {
             } catch (UncheckedIOException e) {
                 throw failure(e, () -> log.cleaning().isCurrent(job));
             } finally {
-                current.account().release(memory.mapBytes());
+                current.account().release(memory.reservedBytes());
             }
         }
 
