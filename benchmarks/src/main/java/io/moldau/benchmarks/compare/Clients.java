@@ -53,6 +53,10 @@ public final class Clients implements AutoCloseable {
         this.admin = Admin.create(settings(timeouts));
     }
 
+    String bootstrapServers() {
+        return bootstrapServers;
+    }
+
     Map<String, Object> settings(Map<String, ?> specific) {
         var settings = new HashMap<String, Object>(specific);
         settings.put("bootstrap.servers", bootstrapServers);

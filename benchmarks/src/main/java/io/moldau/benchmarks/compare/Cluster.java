@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.utils.Utils;
@@ -30,6 +32,7 @@ public final class Cluster implements Measurement.CpuTimes, AutoCloseable {
     private final Path home;
     private final ClusterProcess processes;
     private final NodeCommands commands;
+    private final Set<String> keptTopics = ConcurrentHashMap.newKeySet();
     private final Thread shutdownHook = new Thread(this::destroy, "stop-cluster");
 
     // These two are guarded by this. A node is removed from `running` before it is stopped on
@@ -254,25 +257,23 @@ public final class Cluster implements Measurement.CpuTimes, AutoCloseable {
                 .sum();
     }
 
-    /// Bounds the disk use, and keeps the deletion of topics out of the next measurement.
-    Void awaitFileRemoval() throws Exception {
-        Clients.await("the removal of the deleted topics' files", () -> !hasTopicFiles());
-        return null;
+    /// Tells [#awaitFileRemoval()] that a workload's topic has not been deleted.
+    void keepTopic(String topic) {
+        keptTopics.add(topic);
     }
 
-    /// Returns whether a node still has files of a workload's topic.
-    private boolean hasTopicFiles() throws IOException {
-        for (int id = 1; id <= size; id++) {
-            try (var partitions =
-                    Files.newDirectoryStream(
-                            processes.node(id).data(),
-                            "{" + Clients.TOPIC_PREFIX + "*,*-delete,*.trash}")) {
-                if (partitions.iterator().hasNext()) {
-                    return true;
-                }
-            }
-        }
-        return false;
+    /// Bounds the disk use, and keeps the deletion of topics out of the next measurement.
+    Void awaitFileRemoval() throws Exception {
+        Clients.await(
+                "the removal of the deleted topics' files",
+                () -> {
+                    boolean areEmpty = true;
+                    for (int id = 1; id <= size; id++) {
+                        areEmpty &= DeletedTopics.empty(processes.node(id).data(), keptTopics);
+                    }
+                    return areEmpty;
+                });
+        return null;
     }
 
     /// Returns the statistics of each running node.

@@ -16,29 +16,35 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
 /// The workloads that measure offset commits and transactions.
-record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
+record CommitWorkloads(Clients clients) {
     private static final String OFFSETS_TOPIC = "__consumer_offsets";
     private static final int TRANSACTION_RECORDS = 10;
     static final int TRANSACTION_PARTITIONS = 3;
 
-    void offsets() throws Exception {
-        offsets(/* groups= */ 20, /* partitionCount= */ 50, /* threads= */ 8);
+    PreparedLoad offsets() throws Exception {
+        return offsets(/* groups= */ 20, /* partitionCount= */ 50, /* threads= */ 8);
     }
 
-    /// Runs [#offsets()] while Kafka, too, syncs a commit before it responds.
-    void syncedOffsets(BrokerType system) throws Exception {
+    /// Returns [#offsets()], for which Kafka, too, syncs a commit before it responds.
+    PreparedLoad syncedOffsets(BrokerType system) throws Exception {
         if (system.isMoldau()) {
-            offsets();
-            return;
+            return offsets();
         }
         // Kafka creates the topic for the first group.
         clients.admin().listConsumerGroupOffsets(Clients.newTopicName()).all().get();
         clients.alterTopic(OFFSETS_TOPIC, "flush.messages", "1", OpType.SET);
-        offsets();
-        clients.alterTopic(OFFSETS_TOPIC, "flush.messages", "", OpType.DELETE);
+        var load = offsets();
+        return new PreparedLoad(
+                clients,
+                load.topic(),
+                load.round(),
+                () -> {
+                    load.check().run();
+                    clients.alterTopic(OFFSETS_TOPIC, "flush.messages", "", OpType.DELETE);
+                });
     }
 
-    void offsets(int groups, int partitionCount, int threads) throws Exception {
+    PreparedLoad offsets(int groups, int partitionCount, int threads) throws Exception {
         var topic = clients.createTopic(partitionCount);
         var partitions = Clients.partitions(topic, partitionCount);
         var members = new ArrayList<KafkaConsumer<byte[], byte[]>>();
@@ -46,17 +52,27 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
             var settings = Map.of("group.id", topic + "-" + group, "enable.auto.commit", false);
             members.add(clients.consumer(partitions, settings));
         }
-        commitOffsets(options.loadBeforeRoundSeconds(), members, threads, new Latencies());
+        // Each member finds its coordinator.
+        commitOffsets(0, members, threads, new Latencies());
+        return new PreparedLoad(
+                clients,
+                topic,
+                (seconds, metrics) -> {
+                    var latencies = new Latencies();
+                    metrics.begin();
+                    long commits = commitOffsets(seconds, members, threads, latencies);
+                    metrics.put("commits_per_s", commits / metrics.elapsedSeconds());
+                    metrics.putCpuPer("1000_commits", commits / 1e3);
+                    metrics.putPercentiles("commit", latencies);
+                },
+                () -> checkOffsets(topic, partitionCount, members));
+    }
 
-        var latencies = new Latencies();
-        metrics.begin();
-        long commits = commitOffsets(options.durationSeconds, members, threads, latencies);
-        metrics.put("commits_per_s", commits / metrics.elapsedSeconds());
-        metrics.putCpuPer("1000_commits", commits / 1e3);
-        metrics.putPercentiles("commit", latencies);
-
+    private void checkOffsets(
+            String topic, int partitionCount, List<KafkaConsumer<byte[], byte[]>> members)
+            throws InterruptedException, ExecutionException {
         long lastOffset = Integer.MAX_VALUE;
-        for (int group = 0; group < groups; group++) {
+        for (int group = 0; group < members.size(); group++) {
             commit(members.get(group), lastOffset);
             var committed =
                     clients.admin()
@@ -70,12 +86,11 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
                             .filter(offset -> offset.offset() == lastOffset)
                             .count());
         }
-        clients.deleteTopics(List.of(topic));
     }
 
     /// Commits in a loop, at least once per group. Each thread has its own subset of the groups.
     private static long commitOffsets(
-            int seconds,
+            double seconds,
             List<KafkaConsumer<byte[], byte[]>> members,
             int threads,
             Latencies latencies)
@@ -118,7 +133,7 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
         member.commitSync(offsets);
     }
 
-    void transactions(int producerCount) throws Exception {
+    PreparedLoad transactions(int producerCount) throws Exception {
         var topic = clients.createTopic(TRANSACTION_PARTITIONS);
         var values = RecordSender.values(1000);
         var producers = new ArrayList<KafkaProducer<byte[], byte[]>>();
@@ -126,38 +141,38 @@ record CommitWorkloads(Options options, Clients clients, Measurement metrics) {
             producers.add(clients.producer(Map.of("transactional.id", topic + "-" + i)));
             producers.getLast().initTransactions();
         }
-        long warmup =
-                transact(
-                        options.loadBeforeRoundSeconds(),
-                        producers,
-                        topic,
-                        values,
-                        new Latencies());
+        var total = new AtomicLong();
+        return new PreparedLoad(
+                clients,
+                topic,
+                (seconds, metrics) -> {
+                    var latencies = new Latencies();
+                    metrics.begin();
+                    long count = transact(seconds, producers, topic, values, latencies);
+                    metrics.put("transactions_per_s", count / metrics.elapsedSeconds());
+                    metrics.putCpuPer("1000_transactions", count / 1e3);
+                    metrics.putPercentiles("transaction", latencies);
+                    total.addAndGet(count);
+                },
+                () -> checkCommitted(topic, total.get() * TRANSACTION_RECORDS));
+    }
 
-        var latencies = new Latencies();
-        metrics.begin();
-        long count = transact(options.durationSeconds, producers, topic, values, latencies);
-        metrics.put("transactions_per_s", count / metrics.elapsedSeconds());
-        metrics.putCpuPer("1000_transactions", count / 1e3);
-        metrics.putPercentiles("transaction", latencies);
-
+    private void checkCommitted(String topic, long expected) throws Exception {
         // The last markers are written after the commit returns, so the last stable offset can
         // still advance.
         var consumer =
                 clients.consumer(
                         Clients.partitions(topic, TRANSACTION_PARTITIONS),
                         Map.of("isolation.level", "read_committed"));
-        long expected = (warmup + count) * TRANSACTION_RECORDS;
         var read = new AtomicLong();
         Clients.await(
                 expected + " committed records",
                 () -> read.addAndGet(Clients.readToEnd(consumer, _ -> {})) >= expected);
         Measurement.expect("committed records", expected, read.get());
-        clients.deleteTopics(List.of(topic));
     }
 
     private static long transact(
-            int seconds,
+            double seconds,
             List<KafkaProducer<byte[], byte[]>> producers,
             String topic,
             byte[][] values,

@@ -3,9 +3,8 @@ package io.moldau.benchmarks.compare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -60,58 +59,62 @@ public final class Compare implements Callable<Integer> {
         if (options.tls || options.selectedWorkloads().stream().anyMatch(Workload::isBesideLoad)) {
             options.certificate = Optional.of(TlsCertificate.create(directory));
         }
-        if (options.steady) {
-            return runSteady(directory, parameters);
+        var rounds = options.steady ? runSteady(directory) : runInSequence(directory);
+        if (options.format == Options.Format.JSON) {
+            System.out.print(Report.json(parameters, rounds.results(), rounds.warmups()));
+        } else if (!options.steady) {
+            System.out.print(Report.table(rounds.results()));
         }
-        var results =
+        return rounds.failed() ? 1 : 0;
+    }
+
+    private Rounds runInSequence(Path directory) throws IOException, InterruptedException {
+        return Rounds.withoutWarmup(
                 options.growth.isSelected()
                         ? new GrowthRunner(options, directory).runAll()
                         : new WorkloadRunner(options, directory, options.selectedWorkloads())
-                                .runAll();
-        System.out.print(
-                switch (options.format) {
-                    case TABLE -> Report.table(results);
-                    case JSON -> Report.json(parameters, results, List.of());
-                });
-        return results.stream().anyMatch(Result::failed) ? 1 : 0;
+                                .runAll());
     }
 
     /// Reports each workload when it ends, so that an interrupted run keeps the earlier ones.
-    private int runSteady(Path directory, Map<String, Object> parameters)
-            throws IOException, InterruptedException {
-        var results = new ArrayList<Result>();
-        var warmups = new ArrayList<Warmup>();
-        try (var clusters = new SteadyClusters(options, directory)) {
-            for (var workload : options.selectedWorkloads()) {
-                var comparison = compare(workload, clusters, directory);
-                if (comparison.failed() || !options.reusesClusters) {
-                    clusters.stop();
-                }
-                results.addAll(comparison.results());
-                warmups.addAll(comparison.warmups());
-                var command = RepeatCommand.of(spec.commandLine().getParseResult(), workload);
-                var report = SteadyReport.render(comparison, command, parameters);
-                (options.format == Options.Format.TABLE ? System.out : System.err).println(report);
+    private Rounds runSteady(Path directory) throws IOException, InterruptedException {
+        var all = Rounds.withoutWarmup(List.of());
+        var remaining = new ArrayDeque<>(options.selectedWorkloads());
+        while (!remaining.isEmpty()) {
+            var first = remaining.getFirst();
+            var home = directory.resolve(first.toString());
+            try (var clusters = new RunningClusters(options, home, first.isBesideLoad())) {
+                Rounds rounds;
+                do {
+                    var workload = remaining.removeFirst();
+                    rounds = compare(workload, clusters, home);
+                    print(workload, rounds);
+                    all = all.plus(rounds);
+                } while (options.reusesClusters && !rounds.failed() && !remaining.isEmpty());
             }
         }
-        if (options.format == Options.Format.JSON) {
-            System.out.print(Report.json(parameters, results, warmups));
-        }
-        return results.stream().anyMatch(Result::failed) ? 1 : 0;
+        return all;
     }
 
-    private Comparison compare(Workload workload, SteadyClusters clusters, Path directory)
+    private Rounds compare(Workload workload, RunningClusters clusters, Path home)
             throws IOException, InterruptedException {
         if (!workload.hasSteadyState()) {
-            return new Comparison(
-                    workload,
-                    List.of(),
-                    new WorkloadRunner(
-                                    options,
-                                    directory.resolve(workload.toString()),
-                                    List.of(workload))
-                            .runAll());
+            return Rounds.withoutWarmup(
+                    new WorkloadRunner(options, home, List.of(workload)).runAll());
         }
-        return SteadySchedule.run(options, workload, system -> clusters.runRound(workload, system));
+        return clusters.run(
+                new Alternation(
+                        (double) options.warmupLimitSeconds * options.systems.size(),
+                        options.measuredRounds(),
+                        Double.POSITIVE_INFINITY),
+                options.systems.stream()
+                        .map(system -> clusters.trial(system, workload, options))
+                        .toList());
+    }
+
+    private void print(Workload workload, Rounds rounds) {
+        var out = options.format == Options.Format.TABLE ? System.out : System.err;
+        out.println(RepeatCommand.of(spec.commandLine().getParseResult(), workload));
+        out.println(Report.table(rounds.results()));
     }
 }

@@ -25,6 +25,7 @@ final class FixedRateLoad implements AutoCloseable {
     private final long startNs;
     private final long[] acknowledgedNs;
     private final long[] receivedNs;
+    private final long[] oversleptNs;
     private final AtomicInteger received = new AtomicInteger();
     private final AtomicReference<Exception> firstError = new AtomicReference<>();
     private final Thread sender;
@@ -45,9 +46,12 @@ final class FixedRateLoad implements AutoCloseable {
         this.rate = rate;
         this.acknowledgedNs = new long[rate * maxSeconds];
         this.receivedNs = new long[rate * maxSeconds];
+        this.oversleptNs = new long[rate * maxSeconds];
         var topic = partitions.getFirst().topic();
         var values = RecordSender.values(recordBytes);
         var consumer = clients.consumer(partitions, Map.of());
+        consumer.seekToEnd(partitions);
+        partitions.forEach(consumer::position);
         var producer = clients.producer(producerSettings);
         // Fetch the metadata before the clock starts.
         producer.partitionsFor(topic);
@@ -79,6 +83,7 @@ final class FixedRateLoad implements AutoCloseable {
             int sequence = sent;
             while (dueNs(sequence) - System.nanoTime() > 0) {
                 LockSupport.parkNanos(dueNs(sequence) - System.nanoTime());
+                oversleptNs[sequence] = System.nanoTime() - dueNs(sequence);
             }
             var value = values[sequence % values.length].clone();
             ByteBuffer.wrap(value).putInt(sequence);
@@ -163,6 +168,12 @@ final class FixedRateLoad implements AutoCloseable {
             latencies.add(eventsNs[i] - dueNs(i));
         }
         return latencies;
+    }
+
+    /// Returns the longest delay with which the sending thread woke up. No broker causes it, except
+    /// by using the cores, so it shows the stalls of the machine and of the client's JVM.
+    double longestOversleepMs(int firstSequence) {
+        return Arrays.stream(oversleptNs).skip(firstSequence).max().orElse(0) / 1e6;
     }
 
     double acknowledgementGapMs(long fromNs) {

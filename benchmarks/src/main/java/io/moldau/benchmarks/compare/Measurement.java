@@ -8,6 +8,15 @@ public final class Measurement {
     /// The JIT compilers' part of the brokers' CPU time in the measured intervals.
     public static final String JIT_PERCENT = "jit_cpu_percent";
 
+    /// A JVM counts as warm if [#JIT_PERCENT] is below this.
+    public static final double WARM_JIT_PERCENT = 3;
+
+    /// The CPU use of the cluster that waits for its turn.
+    public static final String OTHER_SYSTEM_CORES = "other_system_cores";
+
+    /// The CPU use of all but the brokers and the client.
+    public static final String OUTSIDE_CORES = "outside_cores";
+
     /// The cumulative CPU time of the brokers.
     interface CpuTimes {
         double cpuSeconds();
@@ -30,6 +39,11 @@ public final class Measurement {
         this.measuresJit = measuresJit;
     }
 
+    /// Returns a measurement of the same brokers for a round that does not count.
+    Measurement unreported() {
+        return new Measurement(brokers, /* measuresJit= */ false);
+    }
+
     /// Starts the measured interval.
     void begin() {
         if (measuresJit) {
@@ -48,13 +62,15 @@ public final class Measurement {
         put(name + "_s", elapsedSeconds());
     }
 
-    /// Records the brokers' CPU time since [#begin()], divided by the amount of work.
+    /// Records the brokers' CPU time since [#begin()], divided by the amount of work. If the time
+    /// of the JIT compilers is measured, it is left out.
     void putCpuPer(String unit, double amount) {
         double cpuSeconds = brokers.cpuSeconds() - startCpuSeconds;
-        put("broker_cpu_s_per_" + unit, cpuSeconds / amount);
+        double jitSeconds = measuresJit ? brokers.jitSeconds() - startJitSeconds : 0;
+        put("broker_cpu_s_per_" + unit, Math.max(0, cpuSeconds - jitSeconds) / amount);
         if (measuresJit) {
             totalCpuSeconds += cpuSeconds;
-            totalJitSeconds += brokers.jitSeconds() - startJitSeconds;
+            totalJitSeconds += jitSeconds;
         }
     }
 

@@ -147,7 +147,7 @@ final class NodeCommands {
         settings.put("share.coordinator.state.topic.min.isr", minIsr);
         if (options.steady || isBesideLoad) {
             // Each round waits until the files of its topics are removed.
-            settings.put("log.segment.delete.delay.ms", 1000);
+            settings.put("log.segment.delete.delay.ms", isBesideLoad ? 1000 : 100);
             if (type == BrokerType.KAFKA) {
                 settings.put("log.initial.task.delay.ms", 1000);
             }

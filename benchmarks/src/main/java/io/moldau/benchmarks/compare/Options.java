@@ -27,7 +27,7 @@ public final class Options {
     /// The nodes that the scale-out workload adds to the cluster.
     static final int SCALE_OUT_NODES = 2;
 
-    private static final int STEADY_ROUNDS = 5;
+    private static final int STEADY_ROUNDS = 6;
     private static final int STEADY_LOAD_BEFORE_ROUND_S = 2;
 
     /// Bounds the heap that the latencies of one interval need.
@@ -58,15 +58,14 @@ public final class Options {
 
     @Option(
             names = "--steady",
-            description =
-                    "Warms up each system until it is steady, then measures the systems in turns.")
+            description = "Runs the systems in alternating rounds, which count once both are warm.")
     boolean steady;
 
     @Option(
             names = "--warmup-limit",
             paramLabel = "SECONDS",
             description =
-                    "With --steady and in the after-start workloads, the time after which no further warm-up round starts, except the two with which a steady system warms up again.")
+                    "With --steady and in the after-start workloads, the time per system after which no further warm-up round starts.")
     int warmupLimitSeconds = 900;
 
     @Option(
@@ -148,7 +147,7 @@ public final class Options {
             paramLabel = "N",
             showDefaultValue = CommandLine.Help.Visibility.NEVER,
             description =
-                    "Measured runs of each workload: 1 by default, 5 with --steady. The table shows the median.")
+                    "Measured runs of each workload: 1 by default, 6 with --steady. The table shows the median.")
     Optional<Integer> rounds = Optional.empty();
 
     @Mixin final GrowthOptions growth = new GrowthOptions();

@@ -1,20 +1,17 @@
 package io.moldau.benchmarks.compare;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.record.internal.CompressionType;
 
-/// The workloads that measure produce and fetch throughput and latency.
+/// The workloads that measure the throughput of producing, and of reading from the disk.
 record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
     static final int PARTITIONS = 6;
     static final int RECORD_BYTES = 1000;
-    private static final int LATENCY_RATE = 2000;
+    static final int LATENCY_RATE = 2000;
 
     /// Bounds the disk space of a produce warm-up, as a multiple of the measured records.
     private static final int WARMUP_FACTOR_MAX = 3;
@@ -31,10 +28,19 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         produce(topic, Math.ceilDiv(options.records, 2), RECORD_BYTES, Map.of());
     }
 
+    /// Kafka does not sync by default, and has no setting `write.caching`.
+    void produceUnsynced(BrokerType system) throws Exception {
+        var settings =
+                system.isMoldau() ? Map.of("write.caching", "true") : Map.<String, String>of();
+        produce(clients.createTopic(PARTITIONS, settings), options.records, RECORD_BYTES, Map.of());
+    }
+
     private void produce(
             String topic, int records, int recordBytes, Map<String, ?> producerSettings)
             throws Exception {
         var sender = new RecordSender(clients, recordBytes, producerSettings);
+        // Connects to all leaders, and waits until their followers fetch.
+        sender.sendToEach(Clients.partitions(topic, PARTITIONS));
         int step = Math.ceilDiv(records, 5);
         long warmupRecords = 0;
         long warmupNs = System.nanoTime();
@@ -50,7 +56,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         metrics.putCpuPer("million_records", records / 1e6);
         metrics.putPercentiles("ack", latencies);
 
-        clients.expectRecords(topic, PARTITIONS, warmupRecords + records);
+        clients.expectRecords(topic, PARTITIONS, PARTITIONS + warmupRecords + records);
         clients.deleteTopics(List.of(topic));
     }
 
@@ -58,56 +64,13 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         produce(options.records, RECORD_BYTES, Map.of("compression.type", codec.name));
     }
 
-    void consume(int records, int passes, Map<String, ?> producerSettings) throws Exception {
-        var topic = clients.createTopic(PARTITIONS);
-        var partitions = Clients.partitions(topic, PARTITIONS);
-        new RecordSender(clients, RECORD_BYTES, producerSettings).send(topic, records);
-
-        // Each pass has a new consumer, because one that has reached the end has a fetch waiting
-        // there.
-        long warmupNs = System.nanoTime();
-        while (Measurement.secondsSince(warmupNs) < options.loadBeforeRoundSeconds()) {
-            var consumer = clients.consumer(partitions, Map.of());
-            readTopic(consumer, records);
-            consumer.close(CloseOptions.timeout(Duration.ZERO));
-        }
-        var consumers =
-                Stream.generate(() -> clients.consumer(partitions, Map.of()))
-                        .limit(passes)
-                        .toList();
-
-        metrics.begin();
-        for (var consumer : consumers) {
-            readTopic(consumer, records);
-        }
-        double bytes = (double) passes * records * RECORD_BYTES;
-        metrics.put("mb_per_s", bytes / 1e6 / metrics.elapsedSeconds());
-        metrics.putCpuPer("gb", bytes / 1e9);
-        clients.deleteTopics(List.of(topic));
-    }
-
-    private static void readTopic(KafkaConsumer<byte[], byte[]> consumer, int records)
+    static void readTopic(KafkaConsumer<byte[], byte[]> consumer, int records)
             throws TimeoutException {
         Measurement.expect("records read", records, Clients.readToEnd(consumer, _ -> {}));
     }
 
-    void latency(Map<String, ?> producerSettings) throws Exception {
-        var topic = clients.createTopic(PARTITIONS);
-        int seconds = options.loadBeforeRoundSeconds() + options.durationSeconds;
-        try (var load = startLoad(topic, seconds, producerSettings)) {
-            TimeUnit.SECONDS.sleep(options.loadBeforeRoundSeconds());
-            metrics.begin();
-            TimeUnit.SECONDS.sleep(options.durationSeconds);
-            metrics.putCpuPer("million_records", LATENCY_RATE / 1e6 * options.durationSeconds);
-            load.finish();
-            int firstMeasured = options.loadBeforeRoundSeconds() * LATENCY_RATE;
-            metrics.putPercentiles("end_to_end", load.endToEndLatencies(firstMeasured));
-            metrics.putPercentiles("ack", load.acknowledgementLatencies(firstMeasured));
-        }
-        clients.deleteTopics(List.of(topic));
-    }
-
-    private FixedRateLoad startLoad(String topic, int seconds, Map<String, ?> settings) {
+    static FixedRateLoad startLoad(
+            Clients clients, String topic, int seconds, Map<String, ?> settings) {
         var partitions = Clients.partitions(topic, PARTITIONS);
         return new FixedRateLoad(
                 clients, partitions, LATENCY_RATE, seconds, RECORD_BYTES, settings);
@@ -120,7 +83,7 @@ record RecordWorkloads(Options options, Clients clients, Measurement metrics) {
         var consumer = clients.consumer(Clients.partitions(coldTopic, PARTITIONS), Map.of());
         var topic = clients.createTopic(PARTITIONS);
 
-        try (var load = startLoad(topic, Clients.TIMEOUT_S, Map.of())) {
+        try (var load = startLoad(clients, topic, Clients.TIMEOUT_S, Map.of())) {
             long startNs = System.nanoTime();
             cluster.dropCachedPages(coldTopic);
             TimeUnit.SECONDS.sleep(COLD_AGE_SECONDS);

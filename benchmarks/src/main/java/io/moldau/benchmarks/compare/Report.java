@@ -2,6 +2,8 @@ package io.moldau.benchmarks.compare;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,38 +11,64 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// Renders results as a table of medians, or as JSON with every run.
-final class Report {
-    private static final String ROW = "%-24s %-36s %12s %12s %15s\n";
-
+/// Renders results as a table of medians and ratios, or as JSON with every run.
+public final class Report {
     private Report() {}
 
+    /// Compares Moldau with Kafka or with the baseline.
     static String table(List<Result> results) {
+        return table(
+                results, BrokerType.referenceOf(results).toString(), BrokerType.MOLDAU.toString());
+    }
+
+    static String table(List<Result> results, String reference, String subject) {
         var metricsByWorkload = new LinkedHashMap<String, Set<String>>();
         for (var result : results) {
             metricsByWorkload
                     .computeIfAbsent(result.workload(), _ -> new LinkedHashSet<>())
                     .addAll(result.metrics().keySet());
         }
-        var reference = BrokerType.referenceOf(results);
-        var name = reference.name();
-        var table =
-                new StringBuilder(
-                        ROW.formatted("WORKLOAD", "METRIC", name, "MOLDAU", "MOLDAU/" + name));
+        var rows = new ArrayList<List<String>>();
+        rows.add(
+                Stream.of("workload", "metric", reference, subject, subject + "/" + reference)
+                        .map(title -> title.toUpperCase(Locale.ROOT))
+                        .toList());
         metricsByWorkload.forEach((workload, metrics) -> {
             for (var metric : metrics) {
-                double other = median(results, reference, workload, metric);
-                double moldau = median(results, BrokerType.MOLDAU, workload, metric);
-                var ratio = number(moldau / other);
-                table.append(ROW.formatted(workload, metric, number(other), number(moldau), ratio));
+                var references = Result.values(results, reference, workload, metric);
+                var subjects = Result.values(results, subject, workload, metric);
+                rows.add(
+                        List.of(
+                                workload,
+                                metric,
+                                Spread.of(DoubleStream.of(references)).format(),
+                                Spread.of(DoubleStream.of(subjects)).format(),
+                                Ratio.of(subjects, references).format()));
             }
         });
-        return table + failures(results);
+        return aligned(rows) + failures(results);
+    }
+
+    /// Returns a table for a terminal.
+    public static String aligned(List<List<String>> rows) {
+        int[] widths = new int[rows.getFirst().size()];
+        rows.forEach(row -> Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).length())));
+        var format =
+                IntStream.of(widths)
+                        .mapToObj(width -> "%-" + (width + 2) + "s")
+                        .collect(Collectors.joining());
+        return rows.stream()
+                .map(row ->
+                        String.format(Locale.ROOT, format, row.toArray()).stripTrailing() + "\n")
+                .collect(Collectors.joining());
     }
 
     /// Returns a line for each failed run.
-    static String failures(List<Result> results) {
+    public static String failures(List<Result> results) {
         return results.stream()
                 .filter(Result::failed)
                 .map(run ->
@@ -48,21 +76,14 @@ final class Report {
                 .collect(Collectors.joining());
     }
 
-    static String json(Map<String, Object> parameters, List<Result> results, List<Warmup> warmups)
+    static String json(Map<String, Object> parameters, List<Result> results, List<Result> warmups)
             throws JsonProcessingException {
         record Document(
-                Map<String, Object> parameters, List<Result> results, List<Warmup> warmups) {}
+                Map<String, Object> parameters, List<Result> results, List<Result> warmups) {}
         return new ObjectMapper()
                         .writerWithDefaultPrettyPrinter()
                         .writeValueAsString(new Document(parameters, results, warmups))
                 + "\n";
-    }
-
-    /// Returns NaN if the system has no successful run of the workload.
-    private static double median(
-            List<Result> results, BrokerType system, String workload, String metric) {
-        var rounds = results.stream().filter(result -> result.workload().equals(workload)).toList();
-        return Spread.of(rounds, system, metric).median();
     }
 
     static String number(double value) {

@@ -1,5 +1,6 @@
 package io.moldau.benchmarks.compare;
 
+import java.util.List;
 import java.util.Map;
 
 /// The outcome of one run of a workload.
@@ -13,6 +14,16 @@ public record Result(String system, String workload, Map<String, Double> metrics
 
     static Result failure(BrokerType system, Workload workload, String error) {
         return new Result(system.toString(), workload.toString(), Map.of(), error);
+    }
+
+    /// Returns the values of a metric in the order of the rounds.
+    public static double[] values(
+            List<Result> rounds, String system, String workload, String metric) {
+        return rounds.stream()
+                .filter(round -> round.system.equals(system) && round.workload.equals(workload))
+                .filter(round -> round.metrics.containsKey(metric))
+                .mapToDouble(round -> round.metrics.get(metric))
+                .toArray();
     }
 
     boolean failed() {

@@ -1,19 +1,10 @@
 package io.moldau.benchmarks.compare;
 
-import java.util.List;
 import java.util.stream.DoubleStream;
 
 /// The values of one metric in several rounds. All are NaN if no round has the metric.
 public record Spread(double min, double median, double max) {
-    public static Spread of(List<Result> rounds, BrokerType system, String metric) {
-        return of(
-                rounds.stream()
-                        .filter(round -> round.system().equals(system.toString()))
-                        .filter(round -> round.metrics().containsKey(metric))
-                        .mapToDouble(round -> round.metrics().get(metric)));
-    }
-
-    static Spread of(DoubleStream all) {
+    public static Spread of(DoubleStream all) {
         var values = all.sorted().toArray();
         int count = values.length;
         return count == 0

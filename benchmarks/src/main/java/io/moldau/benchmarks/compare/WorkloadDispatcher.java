@@ -18,7 +18,8 @@ final class WorkloadDispatcher {
                                 || (options.steady && workload.hasSteadyState()));
         try (var clients = new Clients(cluster.bootstrapServers(), options)) {
             var records = new RecordWorkloads(options, clients, metrics);
-            var commits = new CommitWorkloads(options, clients, metrics);
+            var commits = new CommitWorkloads(clients);
+            var consumers = new ConsumerLoads(options, clients);
             var share = new ShareWorkloads(options, clients, metrics);
             var availability = new AvailabilityWorkloads(options, cluster, clients, metrics);
             var restart = new RestartWorkloads(options, cluster, clients, metrics);
@@ -34,22 +35,35 @@ final class WorkloadDispatcher {
                 case PRODUCE_SNAPPY -> records.produceCompressed(CompressionType.SNAPPY);
                 case PRODUCE_MANY -> new ManyProducersWorkload(options, clients, metrics).run();
                 case PRODUCE_FLUSHED -> records.produceFlushed();
-                case CONSUME -> records.consume(options.records, /* passes= */ 5, Map.of());
+                case PRODUCE_UNSYNCED -> records.produceUnsynced(cluster.type());
+                case CONSUME ->
+                        consumers
+                                .consume(options.records, /* passes= */ 5, Map.of())
+                                .measureOnce(options, metrics);
                 case CONSUME_SMALL ->
-                        records.consume(
-                                Math.ceilDiv(options.records, 4),
-                                /* passes= */ 20,
-                                Map.of("batch.size", 1100));
-                case LATENCY -> records.latency(Map.of());
-                case LATENCY_UNBATCHED -> records.latency(Map.of("linger.ms", 0));
+                        consumers
+                                .consume(
+                                        Math.ceilDiv(options.records, 4),
+                                        /* passes= */ 20,
+                                        Map.of("batch.size", 1100))
+                                .measureOnce(options, metrics);
+                case LATENCY -> consumers.latency(Map.of()).measureOnce(options, metrics);
+                case LATENCY_UNBATCHED ->
+                        consumers.latency(Map.of("linger.ms", 0)).measureOnce(options, metrics);
                 case COLD_READ -> records.coldRead(cluster);
-                case COMMITS -> commits.offsets();
-                case COMMITS_SYNCED -> commits.syncedOffsets(cluster.type());
+                case COMMITS -> commits.offsets().measureOnce(options, metrics);
+                case COMMITS_SYNCED ->
+                        commits.syncedOffsets(cluster.type()).measureOnce(options, metrics);
                 case COMMITS_SMALL ->
                         commits.offsets(
-                                /* groups= */ 64, /* partitionCount= */ 1, /* threads= */ 64);
-                case TRANSACTIONS -> commits.transactions(/* producerCount= */ 1);
-                case TRANSACTIONS_MANY -> commits.transactions(/* producerCount= */ 32);
+                                        /* groups= */ 64,
+                                        /* partitionCount= */ 1,
+                                        /* threads= */ 64)
+                                .measureOnce(options, metrics);
+                case TRANSACTIONS ->
+                        commits.transactions(/* producerCount= */ 1).measureOnce(options, metrics);
+                case TRANSACTIONS_MANY ->
+                        commits.transactions(/* producerCount= */ 32).measureOnce(options, metrics);
                 case COMPACTION -> new CompactionWorkload(options, clients, metrics).run();
                 case STREAMS -> new StreamsWorkload(options, cluster, clients, metrics).run();
                 case SHARE ->

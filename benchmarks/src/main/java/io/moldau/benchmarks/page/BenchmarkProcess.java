@@ -55,11 +55,7 @@ record BenchmarkProcess(Path moldau, Optional<Path> s3Server) implements PageRun
                 command.add("-D" + name + "=" + System.getProperty(name));
             }
         }
-        command.addAll(
-                List.of(
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.mainClass().getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.mainClass()));
         command.addAll(invocation.arguments());
         command.add(program.option("format", "json"));
         command.add(program.option("moldau", moldau));

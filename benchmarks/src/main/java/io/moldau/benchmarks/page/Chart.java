@@ -5,18 +5,23 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/// The README's chart: for each load, a panel with both medians of its main figure.
+/// The README's chart: for each figure, a panel with both medians and their ratio.
 @NullMarked
 record Chart(String title, List<Load> loads) {
     private static final int PANEL_WIDTH = 380;
-    private static final int PANEL_HEIGHT = 97;
+    private static final int PANEL_HEIGHT = 112;
     private static final int BAR_LEFT = 58;
     private static final int BAR_WIDTH_MAX = 230;
 
     String svg() {
         var panels = new StringBuilder();
-        for (int i = 0; i < loads.size(); i++) {
-            panels.append(panel(loads.get(i), 14 + i % 2 * PANEL_WIDTH, 24 + i / 2 * PANEL_HEIGHT));
+        int count = 0;
+        for (var load : loads) {
+            for (var figure : load.figures()) {
+                int x = 14 + count % 2 * PANEL_WIDTH;
+                panels.append(panel(load.name(), figure, x, 24 + count / 2 * PANEL_HEIGHT));
+                count++;
+            }
         }
         return """
         <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %1$s %2$s" width="%1$s" font-family="sans-serif" font-size="13">
@@ -25,14 +30,10 @@ record Chart(String title, List<Load> loads) {
         %4$s</svg>
         """
                 .formatted(
-                        2 * PANEL_WIDTH,
-                        9 + Math.ceilDiv(loads.size(), 2) * PANEL_HEIGHT,
-                        title,
-                        panels);
+                        2 * PANEL_WIDTH, 9 + Math.ceilDiv(count, 2) * PANEL_HEIGHT, title, panels);
     }
 
-    private static String panel(Load load, int x, int y) {
-        var figure = load.mainFigure();
+    private static String panel(String name, Figure figure, int x, int y) {
         double max = Math.max(figure.kafka().median(), figure.moldau().median());
         return """
         <g transform="translate(%s %s)">
@@ -40,16 +41,19 @@ record Chart(String title, List<Load> loads) {
           <text y="17" fill="#57606a" font-size="12">%s; %s is better</text>
           %s
           %s
+          <text y="79">Ratio</text><text x="%s" y="79">%s</text>
         </g>
         """
                 .formatted(
                         x,
                         y,
-                        load.name(),
+                        name,
                         figure.label(),
                         figure.higherIsBetter() ? "higher" : "lower",
                         bar("Kafka", 39, "#a8b0b9", figure.kafka().median(), max),
-                        bar("Moldau", 60, "#4c9be8", figure.moldau().median(), max));
+                        bar("Moldau", 60, "#4c9be8", figure.moldau().median(), max),
+                        BAR_LEFT,
+                        figure.ratio().format());
     }
 
     private static String bar(String system, int y, String color, double value, double max) {
@@ -70,13 +74,17 @@ record Chart(String title, List<Load> loads) {
     /// Returns all of its figures as one line.
     String altText() {
         return loads.stream()
-                .map(load ->
-                        "%s (%s): %s and %s"
-                                .formatted(
-                                        load.name(),
-                                        load.mainFigure().label(),
-                                        load.mainFigure().kafkaMedian(),
-                                        load.mainFigure().moldauMedian()))
+                .flatMap(load -> load.figures().stream().map(figure -> altText(load, figure)))
                 .collect(Collectors.joining("; ", "Kafka and Moldau. ", ""));
+    }
+
+    private static String altText(Load load, Figure figure) {
+        return "%s (%s): %s and %s%s"
+                .formatted(
+                        load.name(),
+                        figure.label(),
+                        figure.kafkaMedian(),
+                        figure.moldauMedian(),
+                        figure.ratio().isTie() ? ", a tie" : "");
     }
 }

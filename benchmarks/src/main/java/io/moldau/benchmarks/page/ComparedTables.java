@@ -1,5 +1,7 @@
 package io.moldau.benchmarks.page;
 
+import io.moldau.benchmarks.compare.Measurement;
+import io.moldau.benchmarks.compare.Spread;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,11 +16,46 @@ final class ComparedTables {
 
     private ComparedTables() {}
 
+    static void headline(List<Output> outputs, SectionText text) {
+        var output = outputs.getFirst();
+        produce(text.addLoad("Produce, which only Moldau syncs", output, "produce"));
+        text.addLoad("Produce with write.caching=true", output, "produce", "produce-unsynced")
+                .higher("Records/s", "records_per_s");
+        throughput(text.addLoad("Consume", output, "consume"));
+        latency(text.addLoad("Latency at 2,000 records/s", output, "latency-unbatched"));
+        text.addLoad("Offset commits", output, "commits").higher("Commits/s", "commits_per_s");
+        text.addLoad("Memory of a node under these loads", output, "consume")
+                .lower("RSS, MiB", "rss_mib_per_node");
+        text.add(conditions(output));
+    }
+
+    private static String conditions(Output output) {
+        var outside = inAllRounds(output, Measurement.OUTSIDE_CORES);
+        return """
+        Pairs of rounds for each load: %s. In the median round, the waiting cluster used %s cores.
+        The kernel, other processes and the host took %s cores, and at most %s. The longest stall of the client in a latency round was %s ms.\
+        """
+                .formatted(
+                        output.rounds("produce").size() / 2,
+                        Markdown.rough(
+                                inAllRounds(output, Measurement.OTHER_SYSTEM_CORES).median()),
+                        Markdown.rough(outside.median()),
+                        Markdown.rough(outside.max()),
+                        Markdown.rough(inAllRounds(output, "longest_oversleep_ms").max()));
+    }
+
+    private static Spread inAllRounds(Output output, String metric) {
+        return Spread.of(
+                output.results().stream()
+                        .filter(round -> round.metrics().containsKey(metric))
+                        .mapToDouble(round -> round.metrics().get(metric)));
+    }
+
     static void threeNodes(List<Output> outputs, SectionText text) {
         var output = outputs.getFirst();
-        produce(text.addLoad("Produce on three nodes", output, "produce").headline());
+        produce(text.addLoad("Produce on three nodes", output, "produce"));
         latency(text.addLoad("Latency on three nodes", output, "latency-unbatched"));
-        commits(text.addLoad("Offset commits on three nodes", output, "commits").headline());
+        commits(text.addLoad("Offset commits on three nodes", output, "commits"));
     }
 
     static void tls(List<Output> outputs, SectionText text) {
@@ -27,7 +64,7 @@ final class ComparedTables {
 
     static void oneNode(List<Output> outputs, SectionText text) {
         var output = outputs.getFirst();
-        throughput(text.addLoad("Consume from one node", output, "consume").headline());
+        throughput(text.addLoad("Consume from one node", output, "consume"));
         throughput(text.addLoad("Consume batches of 1 KB", output, "consume-small"));
         throughput(text.addLoad("Consume from the disk", output, "cold-read"));
         latency(text.addLoad("Latency on one node", output, "latency-unbatched"));
@@ -58,8 +95,7 @@ final class ComparedTables {
     private static void produce(Load load) {
         // A million of these records are 1 GB.
         load.higher("Records/s", "records_per_s")
-                .lower(CPU_PER_GB, "broker_cpu_s_per_million_records")
-                .firstMinute("Records/s in the first minute", "records_per_s");
+                .lower(CPU_PER_GB, "broker_cpu_s_per_million_records");
     }
 
     private static void latency(Load load) {
@@ -76,13 +112,12 @@ final class ComparedTables {
 
     static void failover(List<Output> outputs, SectionText text) {
         var output = outputs.getFirst();
-        failover(text.addLoad(LEADER_KILL, output, "failover").headline());
+        failover(text.addLoad(LEADER_KILL, output, "failover"));
         failover(
                 text.addLoad(
-                                "SIGKILL of a leader that is the controller",
-                                output,
-                                "failover-controller")
-                        .headline());
+                        "SIGKILL of a leader that is the controller",
+                        output,
+                        "failover-controller"));
         failover(
                 text.addLoad(
                         "SIGKILL of a leader under offset commits", output, "failover-commits"));
@@ -98,7 +133,6 @@ final class ComparedTables {
         var three = outputs.getLast();
         start(text.addLoad("Start of one node", one, "startup"));
         text.addLoad("Memory of one node with 50 partitions", one, "startup")
-                .headline()
                 .lower("RSS, MiB", "empty_rss_mib");
         text.addLoad("An idle node after its second start", one, "idle")
                 .lower("First response, s", "first_response_s")

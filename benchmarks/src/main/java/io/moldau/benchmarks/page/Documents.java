@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /// Writes the benchmark page, the README and its chart from stored results.
@@ -19,51 +21,55 @@ final class Documents {
 
     /// Writes nothing unless all three can be rendered.
     ///
-    /// @param stored the results of all sections, which have the same setup
+    /// @param stored the results of all sections, in the order of the page
     /// @param smokeDirectory receives copies of the files if the results are from a smoke run
     /// @return the written files
     static List<Path> write(
             Map<Section, ResultsDirectory.Entry> stored, Path checkout, Path smokeDirectory)
             throws IOException {
-        var setup = stored.values().iterator().next().setup();
-        var page = read(checkout, PAGE).withBlock("setup", describe(setup));
-        var loads = new ArrayList<Load>();
+        var page = read(checkout, PAGE);
+        var texts = new ArrayList<SectionText>();
         for (var entry : stored.entrySet()) {
-            var text = entry.getKey().render(entry.getValue().outputs());
-            page = page.withBlock(entry.getKey().name(), text.markdown());
-            loads.addAll(text.loads());
+            texts.add(entry.getKey().render(entry.getValue()));
+            page = page.withBlock(entry.getKey().name(), texts.getLast().markdown());
         }
-        var headlines = new Headlines(setup, loads);
+        var figures = new ReadmeText(texts);
         var readme =
                 read(checkout, README)
-                        .withText("failover", headlines.failover())
-                        .withBlock("performance", headlines.performance(CHART));
-        var chart = headlines.chart().svg();
+                        .withText("failover", figures.failover())
+                        .withBlock("performance", figures.performance(CHART));
+        var chart = figures.chart().svg();
 
-        var root = setup.smoke() ? smokeDirectory : checkout;
+        boolean isSmoke = texts.stream().anyMatch(text -> text.setup().smoke());
+        var root = isSmoke ? smokeDirectory : checkout;
         return List.of(
                 save(root.resolve(PAGE), page.text()),
                 save(root.resolve(README), readme.text()),
                 save(root.resolve(CHART), chart));
     }
 
-    private static String describe(Setup setup) {
-        return """
-        %sIn each section, Moldau %s (commit %s) and Apache Kafka %s ran on one Linux machine with %s cores, %s GiB and Java %s.
-        A cell shows one run, or the median and the range of several. A ratio is Moldau's figure divided by Kafka's. The last column names
-        a system that was not in a [steady state](../internals/benchmark-methods.md#steady-state), with the JIT compilers' share of its CPU time; a high one for Kafka
-        overstates Moldau's lead.
-        """
-                .formatted(
-                        setup.smoke()
-                                ? "**This was a smoke run, whose figures mean nothing.**\n"
-                                : "",
-                        setup.version(),
-                        setup.commit(),
-                        setup.kafka(),
-                        setup.cores(),
-                        setup.memoryGib(),
-                        setup.java());
+    /// Replaces the stored headline, and writes the files from it and from the other sections.
+    ///
+    /// @return the written files
+    /// @throws RejectedException if another section has no result
+    static List<Path> writeHeadline(
+            HeadlineResult headline, ResultsDirectory results, Path checkout) throws IOException {
+        var stored = new LinkedHashMap<Section, ResultsDirectory.Entry>();
+        for (var section : new Sections(/* smoke= */ false, /* warmupFactor= */ 1).all()) {
+            var entry =
+                    section.equals(Sections.HEADLINE)
+                            ? Optional.of(headline.entry())
+                            : results.read(section);
+            stored.put(
+                    section,
+                    entry.orElseThrow(() ->
+                            new RejectedException(
+                                    results.fileOf(section) + " is missing; run benchmarks/page")));
+        }
+        var files = new ArrayList<>(write(stored, checkout, results.path()));
+        results.write(Sections.HEADLINE, headline.entry());
+        files.add(results.fileOf(Sections.HEADLINE));
+        return files;
     }
 
     private static GeneratedPage read(Path checkout, String path) throws IOException {

@@ -1,5 +1,6 @@
 package io.moldau.benchmarks.page;
 
+import io.moldau.benchmarks.compare.Ratio;
 import io.moldau.benchmarks.compare.Spread;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -7,12 +8,16 @@ import org.jspecify.annotations.NullMarked;
 /// One measurement of both systems.
 ///
 /// @param label what is measured, with its unit
+/// @param ratio of Moldau's rounds to Kafka's
 @NullMarked
-record Figure(String label, boolean higherIsBetter, Spread kafka, Spread moldau) {
-    /// Returns true if Moldau's median is worse by any amount that the page shows.
-    boolean moldauIsWorse() {
-        return !kafkaMedian().equals(moldauMedian())
-                && (moldau.median() < kafka.median()) == higherIsBetter;
+record Figure(String label, boolean higherIsBetter, Spread kafka, Spread moldau, Ratio ratio) {
+    /// A tie is no loss.
+    boolean isLoss() {
+        if (ratio.pairs() == 0) {
+            // Kafka's figure is 0.
+            return !higherIsBetter && moldau.median() > kafka.median();
+        }
+        return !ratio.isTie() && (ratio.median() < 1) == higherIsBetter;
     }
 
     String kafkaMedian() {
@@ -25,11 +30,7 @@ record Figure(String label, boolean higherIsBetter, Spread kafka, Spread moldau)
 
     /// Returns the label, both systems and the ratio.
     List<String> cells() {
-        var ratio =
-                kafka.median() > 0 && moldau.median() >= 0
-                        ? Markdown.rough(moldau.median() / kafka.median())
-                        : "";
-        return List.of(label, format(kafka), format(moldau), ratio);
+        return List.of(label, format(kafka), format(moldau), ratio.format());
     }
 
     private static String format(Spread spread) {

@@ -14,19 +14,22 @@ import org.jspecify.annotations.NullMarked;
 record Invocation(Program program, List<String> arguments) {
     /// The scripts in `benchmarks`.
     enum Program {
+        HEADLINE,
         COMPARE,
         QUORUM,
         TIERED,
         BACKUP,
         LARGE_STATE;
 
-        Class<?> mainClass() {
+        /// A name, because the headline's command depends on the sections.
+        String mainClass() {
             return switch (this) {
-                case COMPARE -> Compare.class;
-                case QUORUM -> LargeQuorumBenchmark.class;
-                case TIERED -> TieredBenchmark.class;
-                case BACKUP -> BackupBenchmark.class;
-                case LARGE_STATE -> LargeStateLoad.class;
+                case HEADLINE -> "io.moldau.benchmarks.page.HeadlineCommand";
+                case COMPARE -> Compare.class.getName();
+                case QUORUM -> LargeQuorumBenchmark.class.getName();
+                case TIERED -> TieredBenchmark.class.getName();
+                case BACKUP -> BackupBenchmark.class.getName();
+                case LARGE_STATE -> LargeStateLoad.class.getName();
             };
         }
 
@@ -42,6 +45,6 @@ record Invocation(Program program, List<String> arguments) {
     /// Returns the command that repeats it.
     String command() {
         var script = program.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        return "benchmarks/" + script + " " + String.join(" ", arguments);
+        return ("benchmarks/" + script + " " + String.join(" ", arguments)).strip();
     }
 }

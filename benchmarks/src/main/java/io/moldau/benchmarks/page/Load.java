@@ -5,27 +5,30 @@ import static io.moldau.benchmarks.compare.BrokerType.MOLDAU;
 
 import io.moldau.benchmarks.compare.BrokerType;
 import io.moldau.benchmarks.compare.Measurement;
+import io.moldau.benchmarks.compare.Ratio;
 import io.moldau.benchmarks.compare.Spread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/// The figures of both systems under one workload. The first one is its main figure.
+/// The figures of both systems under one load. The first one is its main figure.
 @NullMarked
 final class Load {
     private final String name;
     private final Output output;
-    private final String workload;
+    private final String kafkaWorkload;
+    private final String moldauWorkload;
     private final List<Figure> figures = new ArrayList<>();
-    private boolean isHeadline;
 
     /// @param name must make sense outside its section, and fit into a panel of the [Chart]
-    Load(String name, Output output, String workload) {
+    Load(String name, Output output, String kafkaWorkload, String moldauWorkload) {
         this.name = name;
         this.output = output;
-        this.workload = workload;
+        this.kafkaWorkload = kafkaWorkload;
+        this.moldauWorkload = moldauWorkload;
     }
 
     /// Adds a figure for which a higher value is better.
@@ -43,27 +46,14 @@ final class Load {
                 new Figure(
                         label,
                         higherIsBetter,
-                        output.spread(workload, KAFKA, metric),
-                        output.spread(workload, MOLDAU, metric)));
+                        output.spread(kafkaWorkload, KAFKA, metric),
+                        output.spread(moldauWorkload, MOLDAU, metric),
+                        Ratio.of(values(MOLDAU, metric), values(KAFKA, metric))));
         return this;
     }
 
-    /// Adds a rate in the first minute of the warm-up.
-    Load firstMinute(String label, String metric) {
-        figures.add(
-                new Figure(label, true, firstMinute(KAFKA, metric), firstMinute(MOLDAU, metric)));
-        return this;
-    }
-
-    private Spread firstMinute(BrokerType system, String metric) {
-        return Spread.of(
-                output.warmup(workload, system).orElseThrow().firstMinute(), system, metric);
-    }
-
-    /// Puts the main figure into the README's chart, whatever its result.
-    Load headline() {
-        isHeadline = true;
-        return this;
+    private double[] values(BrokerType system, String metric) {
+        return output.values(system == KAFKA ? kafkaWorkload : moldauWorkload, system, metric);
     }
 
     String name() {
@@ -78,48 +68,34 @@ final class Load {
         return figures.getFirst();
     }
 
-    boolean isInChart() {
-        return isHeadline || mainFigure().moldauIsWorse();
-    }
-
-    /// Returns true if the load was meant to be measured in a steady state, and the system was in
-    /// none.
-    boolean missedSteadyState(BrokerType system) {
-        return output.warmup(workload, system)
-                .filter(warmup -> !warmup.isSteadyIn(output.rounds(workload)))
-                .isPresent();
-    }
-
-    /// Returns false also if the load has a fixed warm-up.
-    boolean isSteady(BrokerType system) {
-        return output.warmup(workload, system).isPresent() && !missedSteadyState(system);
-    }
-
-    /// Returns a row for each figure. The first one names the systems that were not steady.
+    /// Returns a row for each figure. The first one names the systems that were not warm.
     List<List<String>> rows() {
         var rows = new ArrayList<List<String>>();
         for (var figure : figures) {
             var row = new ArrayList<>(figure.cells());
             row.addFirst(rows.isEmpty() ? name : "");
-            row.add(rows.isEmpty() ? unsteadySystems() : "");
+            row.add(rows.isEmpty() ? compilingSystems() : "");
             rows.add(row);
         }
         return rows;
     }
 
-    private String unsteadySystems() {
+    private String compilingSystems() {
         return Stream.of(KAFKA, MOLDAU)
-                .filter(system -> !isSteady(system))
+                .filter(this::isCompiling)
                 .map(system ->
                         "%s %s%%"
                                 .formatted(
                                         system == KAFKA ? "Kafka" : "Moldau",
-                                        Markdown.rough(
-                                                output.spread(
-                                                                workload,
-                                                                system,
-                                                                Measurement.JIT_PERCENT)
-                                                        .median())))
+                                        Markdown.rough(jitPercent(system))))
                 .collect(Collectors.joining(", "));
+    }
+
+    boolean isCompiling(BrokerType system) {
+        return jitPercent(system) >= Measurement.WARM_JIT_PERCENT;
+    }
+
+    private double jitPercent(BrokerType system) {
+        return Spread.of(DoubleStream.of(values(system, Measurement.JIT_PERCENT))).median();
     }
 }

@@ -6,18 +6,17 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.benchmarks.compare.BrokerType;
 import io.moldau.benchmarks.compare.Result;
 import io.moldau.benchmarks.compare.Spread;
-import io.moldau.benchmarks.compare.Warmup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.DoubleStream;
 import org.jspecify.annotations.NullMarked;
 
 /// What one benchmark has measured.
 ///
 /// @param s3Server the name of the S3 server; empty if none was used
 @NullMarked
-record Output(String command, String s3Server, List<Result> results, List<Warmup> warmups) {
+record Output(String command, String s3Server, List<Result> results) {
     /// Parses a benchmark's JSON. A result that names only a number of nodes is one of Moldau.
     static Output parse(String command, String json) throws JsonProcessingException {
         var mapper = new ObjectMapper();
@@ -33,12 +32,7 @@ record Output(String command, String s3Server, List<Result> results, List<Warmup
                                     new TypeReference<Map<String, Double>>() {}),
                             result.path("error").asText("")));
         }
-        var warmups = new ArrayList<Warmup>();
-        for (var warmup : document.path("warmups")) {
-            warmups.add(mapper.treeToValue(warmup, Warmup.class));
-        }
-        return new Output(
-                command, document.at("/parameters/s3Server").asText(""), results, warmups);
+        return new Output(command, document.at("/parameters/s3Server").asText(""), results);
     }
 
     /// Returns the workloads in the order in which they ran.
@@ -50,16 +44,14 @@ record Output(String command, String s3Server, List<Result> results, List<Warmup
         return results.stream().filter(result -> result.workload().equals(workload)).toList();
     }
 
-    Optional<Warmup> warmup(String workload, BrokerType system) {
-        return warmups.stream()
-                .filter(warmup -> warmup.workload().equals(workload))
-                .filter(warmup -> warmup.system().equals(system.toString()))
-                .findFirst();
+    /// Returns the values of a metric in the order of the rounds.
+    double[] values(String workload, BrokerType system, String metric) {
+        return Result.values(results, system.toString(), workload, metric);
     }
 
     /// @throws IllegalStateException if no round has the metric
     Spread spread(String workload, BrokerType system, String metric) {
-        var spread = Spread.of(rounds(workload), system, metric);
+        var spread = Spread.of(DoubleStream.of(values(workload, system, metric)));
         if (Double.isNaN(spread.median())) {
             throw new IllegalStateException(
                     "'%s' has reported no %s for %s in %s"

@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         usageHelpWidth = 100,
         description = {
-            "Measures the sections of docs/reference/benchmarks.md that have no stored result. Once all have one, writes that page, and the README's figures and chart.",
+            "Measures the sections of docs/reference/benchmarks.md that have no stored result of this build. Once all have a result of any build, writes that page, and the README's figures and chart.",
             "Pass --build as the first argument to rebuild Moldau first."
         })
 public final class PageCommand implements Callable<Integer> {
@@ -46,7 +46,7 @@ public final class PageCommand implements Callable<Integer> {
     @Option(
             names = "--warmup-factor",
             paramLabel = "N",
-            description = "Multiplies the time limits for reaching a steady state or a flat rate.")
+            description = "Multiplies the time limits of the warm-ups.")
     int warmupFactor = 1;
 
     @Option(
@@ -132,7 +132,7 @@ public final class PageCommand implements Callable<Integer> {
     }
 
     private static void list(PageRun run) throws IOException {
-        var missing = run.missing();
+        var stored = run.stored();
         var row = "%-16s %8s  %s%n";
         System.out.printf(Locale.ROOT, row, "SECTION", "MINUTES", "RESULT");
         for (var section : run.sections()) {
@@ -141,14 +141,16 @@ public final class PageCommand implements Callable<Integer> {
                     row,
                     section.name(),
                     section.minutes(),
-                    missing.contains(section) ? "missing" : "stored");
+                    stored.containsKey(section)
+                            ? "commit " + stored.get(section).setup().commit()
+                            : "missing");
         }
     }
 
     private int measureAndWrite(PageRun run) throws IOException, InterruptedException {
         var selected =
                 names == null
-                        ? run.missing()
+                        ? run.outdated()
                         : names.stream().map(name -> find(run, name)).toList();
         requireS3Server(selected);
         // Only once: a later change to the checkout does not affect what is measured.
@@ -210,6 +212,6 @@ public final class PageCommand implements Callable<Integer> {
     }
 
     private Setup currentSetup() throws IOException, InterruptedException {
-        return Setup.of(moldau, Path.of(System.getProperty("compare.kafka.libs", "libs")), smoke);
+        return Setup.of(moldau, smoke);
     }
 }

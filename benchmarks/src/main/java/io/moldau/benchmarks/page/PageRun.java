@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/// Measures sections and stores their results, all of which have the same [Setup].
+/// Measures sections and stores their results, each with its [Setup].
 ///
 /// @param sections all sections of the page
 @NullMarked
@@ -36,30 +36,29 @@ record PageRun(
         return sections.stream().filter(section -> !stored.containsKey(section)).toList();
     }
 
+    /// Returns the sections that have no result of the current build and machine.
+    List<Section> outdated() throws IOException, InterruptedException {
+        var setup = machine.currentSetup();
+        var stored = stored();
+        stored.values().removeIf(entry -> !entry.setup().matches(setup));
+        return sections.stream().filter(section -> !stored.containsKey(section)).toList();
+    }
+
     /// Returns the stored results in the order of the page.
-    ///
-    /// @throws RejectedException if their setups differ
     Map<Section, ResultsDirectory.Entry> stored() throws IOException {
         var stored = new LinkedHashMap<Section, ResultsDirectory.Entry>();
         for (var section : sections) {
             results.read(section).ifPresent(entry -> stored.put(section, entry));
         }
-        if (!stored.isEmpty()) {
-            requireSetup(stored, stored.firstEntry().getValue().setup());
-        }
         return stored;
     }
 
-    private void requireSetup(Map<Section, ResultsDirectory.Entry> stored, Setup setup) {
-        stored.forEach((section, entry) -> {
-            if (!entry.setup().matches(setup)) {
+    private void requireSameKind(Setup setup) throws IOException {
+        stored().forEach((section, entry) -> {
+            if (entry.setup().smoke() != setup.smoke()) {
                 throw new RejectedException(
-                        "%s is from %s, and cannot be mixed with results from %s; delete %s, or choose another directory with --results"
-                                .formatted(
-                                        results.fileOf(section),
-                                        entry.setup(),
-                                        setup,
-                                        results.path()));
+                        "%s is from %s, and cannot be mixed with results from %s; choose another directory with --results"
+                                .formatted(results.fileOf(section), entry.setup(), setup));
             }
         });
     }
@@ -67,10 +66,9 @@ record PageRun(
     /// Continues after a section that fails, and keeps any earlier result of it.
     ///
     /// @return the sections that failed
-    /// @throws RejectedException if a stored result is from another setup, even if no section is
-    ///   selected
+    /// @throws RejectedException if smoke runs and real runs would be mixed
     List<Section> measure(List<Section> selected) throws IOException, InterruptedException {
-        requireSetup(stored(), machine.currentSetup());
+        requireSameKind(machine.currentSetup());
         var failed = new ArrayList<Section>();
         for (var section : selected) {
             if (!measure(section)) {
@@ -82,7 +80,6 @@ record PageRun(
 
     private boolean measure(Section section) throws IOException, InterruptedException {
         var setup = machine.currentSetup();
-        requireSetup(stored(), setup);
         var directory = results.createLogDirectory(section);
         long startNs = System.nanoTime();
         var outputs = new ArrayList<Output>();
@@ -100,10 +97,11 @@ record PageRun(
                     "the executable changed while %s was measured, so that result is discarded; do not build during a run"
                             .formatted(section.name()));
         }
-        results.write(section, new ResultsDirectory.Entry(setup, outputs));
+        var entry = new ResultsDirectory.Entry(setup, outputs);
+        results.write(section, entry);
         out.println(
                 section.name() + " took " + (System.nanoTime() - startNs) / 1_000_000_000 + " s\n");
-        out.println(section.render(outputs).markdown());
+        out.println(section.render(entry).markdown());
         return true;
     }
 }

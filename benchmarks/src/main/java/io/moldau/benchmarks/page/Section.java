@@ -15,9 +15,10 @@ record Section(
         int minutes,
         List<Invocation> invocations,
         BiConsumer<List<Output>, SectionText> layout) {
-    SectionText render(List<Output> outputs) {
-        var text = new SectionText(outputs.stream().map(Output::command).toList());
-        layout.accept(outputs, text);
+    SectionText render(ResultsDirectory.Entry entry) {
+        var commands = entry.outputs().stream().map(Output::command).toList();
+        var text = new SectionText(entry.setup(), commands);
+        layout.accept(entry.outputs(), text);
         return text;
     }
 }

@@ -1,24 +1,31 @@
 package io.moldau.benchmarks.page;
 
+import io.moldau.benchmarks.compare.Report;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/// Builds the text of a section: its commands, a table of the loads that ran on both systems, and
-/// any further paragraphs and tables.
+/// Builds the text of a section: its commands and setup, a table of the loads that ran on both
+/// systems, and any further paragraphs and tables.
 @NullMarked
 final class SectionText {
+    private final Setup setup;
     private final List<String> commands;
     private final List<Load> loads = new ArrayList<>();
     private final List<String> paragraphs = new ArrayList<>();
 
-    SectionText(List<String> commands) {
+    SectionText(Setup setup, List<String> commands) {
+        this.setup = setup;
         this.commands = commands;
     }
 
     Load addLoad(String name, Output output, String workload) {
-        loads.add(new Load(name, output, workload));
+        return addLoad(name, output, workload, workload);
+    }
+
+    Load addLoad(String name, Output output, String kafkaWorkload, String moldauWorkload) {
+        loads.add(new Load(name, output, kafkaWorkload, moldauWorkload));
         return loads.getLast();
     }
 
@@ -28,6 +35,10 @@ final class SectionText {
 
     void add(MoldauTable table) {
         paragraphs.add(table.markdown());
+    }
+
+    Setup setup() {
+        return setup;
     }
 
     List<Load> loads() {
@@ -40,15 +51,39 @@ final class SectionText {
                 commands.stream()
                         .map(command -> "    " + command + "\n")
                         .collect(Collectors.joining()));
-        parts.add(loads.isEmpty() ? "Kafka was not run.\n" : comparison());
+        parts.add(describeSetup());
+        if (!loads.isEmpty()) {
+            parts.add(Markdown.table(comparison()));
+        }
         parts.addAll(paragraphs);
         return String.join("\n", parts);
     }
 
-    private String comparison() {
+    /// Returns the text for a terminal.
+    String plain() {
+        var parts = new ArrayList<>(List.of(describeSetup(), Report.aligned(comparison())));
+        parts.addAll(paragraphs);
+        return String.join("\n", parts);
+    }
+
+    private String describeSetup() {
+        return "%sMoldau %s at commit %s%s, on %s cores with %s GiB and Java %s.\n"
+                .formatted(
+                        setup.smoke()
+                                ? "**This was a smoke run, whose figures mean nothing.** "
+                                : "",
+                        setup.version(),
+                        setup.commit(),
+                        loads.isEmpty() ? "" : " and Apache Kafka " + setup.kafka(),
+                        setup.cores(),
+                        setup.memoryGib(),
+                        setup.java());
+    }
+
+    private List<List<String>> comparison() {
         var rows = new ArrayList<List<String>>();
-        rows.add(List.of("Load", "Measurement", "Kafka", "Moldau", "Ratio", "Not steady"));
+        rows.add(List.of("Load", "Measurement", "Kafka", "Moldau", "Ratio (spread)", "JIT share"));
         loads.forEach(load -> rows.addAll(load.rows()));
-        return Markdown.table(rows);
+        return rows;
     }
 }

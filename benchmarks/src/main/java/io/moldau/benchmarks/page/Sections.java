@@ -23,8 +23,19 @@ record Sections(boolean smoke, int warmupFactor) {
     private static final String TINY_STATE =
             "topics=1 groups=10 transactional.ids=10 warmup=0 seconds=2";
 
+    static final Section HEADLINE = headline();
+
+    private static Section headline(String... arguments) {
+        return section(
+                "headline",
+                10,
+                ComparedTables::headline,
+                new Invocation(Program.HEADLINE, List.of(arguments)));
+    }
+
     List<Section> all() {
         return List.of(
+                smoke ? headline("--warmup=0", "--duration=1") : HEADLINE,
                 section(
                         "three-nodes",
                         30,
@@ -32,7 +43,7 @@ record Sections(boolean smoke, int warmupFactor) {
                         run(
                                 COMPARE,
                                 "--steady --reuse-clusters --workloads produce,latency-unbatched,commits",
-                                "--nodes 3 --rounds 3 --duration 10" + limit(600),
+                                "--nodes 3 --rounds 4 --duration 10" + limit(600),
                                 TINY_ROUNDS)),
                 section(
                         "tls",
@@ -41,7 +52,7 @@ record Sections(boolean smoke, int warmupFactor) {
                         run(
                                 COMPARE,
                                 "--steady --tls --tls-replication --workloads produce",
-                                "--nodes 3 --rounds 3 --records 250000" + limit(600),
+                                "--nodes 3 --rounds 4 --records 250000" + limit(600),
                                 TINY_ROUNDS)),
                 section(
                         "one-node",
@@ -50,7 +61,7 @@ record Sections(boolean smoke, int warmupFactor) {
                         run(
                                 COMPARE,
                                 "--steady --reuse-clusters --workloads consume,consume-small,cold-read,latency-unbatched,commits,commits-synced",
-                                "--rounds 3 --duration 10" + limit(360),
+                                "--rounds 4 --duration 10" + limit(360),
                                 TINY_ROUNDS)),
                 section(
                         "applications",
@@ -59,12 +70,12 @@ record Sections(boolean smoke, int warmupFactor) {
                         run(
                                 COMPARE,
                                 "--steady --reuse-clusters --workloads produce-many,produce-flushed,transactions-many,streams",
-                                "--rounds 3 --duration 10" + limit(360),
+                                "--rounds 4 --duration 10" + limit(360),
                                 TINY_ROUNDS),
                         run(
                                 COMPARE,
                                 "--steady --workloads compaction",
-                                "--rounds 3" + limit(180),
+                                "--rounds 4" + limit(180),
                                 TINY_ROUNDS)),
                 section(
                         "failover",
@@ -101,7 +112,7 @@ record Sections(boolean smoke, int warmupFactor) {
                         run(
                                 COMPARE,
                                 "--steady --reuse-clusters --workloads share,share-single",
-                                "--nodes 3 --rounds 3 --duration 10 --records 200000" + limit(600),
+                                "--nodes 3 --rounds 4 --duration 10 --records 200000" + limit(600),
                                 TINY_ROUNDS)),
                 section(
                         "adding-nodes",

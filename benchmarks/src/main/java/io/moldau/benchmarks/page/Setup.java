@@ -29,6 +29,11 @@ record Setup(
         long memoryGib,
         boolean smoke) {
 
+    /// Describes the Kafka that the script has passed.
+    static Setup of(Path executable, boolean smoke) throws IOException {
+        return of(executable, Path.of(System.getProperty("compare.kafka.libs", "libs")), smoke);
+    }
+
     /// @throws RejectedException if Moldau or Kafka is missing
     static Setup of(Path executable, Path kafkaLibs, boolean smoke) throws IOException {
         if (!Files.isExecutable(executable) || !Files.isDirectory(kafkaLibs)) {
@@ -94,7 +99,7 @@ record Setup(
         }
     }
 
-    /// Returns true if the results of both may be on one page.
+    /// Returns true if both have the same build and machine, whatever their commits.
     boolean matches(Setup other) {
         return equals(
                 new Setup(

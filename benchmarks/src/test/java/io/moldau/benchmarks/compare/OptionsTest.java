@@ -53,7 +53,7 @@ class OptionsTest {
         assertThat(parse("--warmup=175").loadBeforeRoundSeconds()).isEqualTo(175);
         assertThat(parse().measuredRounds()).isEqualTo(1);
         assertThat(parse("--steady").loadBeforeRoundSeconds()).isEqualTo(2);
-        assertThat(parse("--steady").measuredRounds()).isEqualTo(5);
+        assertThat(parse("--steady").measuredRounds()).isEqualTo(6);
     }
 
     @Test

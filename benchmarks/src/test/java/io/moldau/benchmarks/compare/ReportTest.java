@@ -14,7 +14,7 @@ class ReportTest {
     }
 
     @Test
-    void tableShowsMediansAndTheirRatio() {
+    void tableShowsMediansAndTheRatioOfThePairs() {
         var results =
                 List.of(
                         produce(BrokerType.KAFKA, 9000),
@@ -25,26 +25,16 @@ class ReportTest {
 
         assertThat(Report.table(results))
                 .isEqualToNormalizingWhitespace(
-                        "WORKLOAD METRIC KAFKA MOLDAU MOLDAU/KAFKA produce records_per_s 2,000 3,000 1.50");
+                        "WORKLOAD METRIC KAFKA MOLDAU MOLDAU/KAFKA produce records_per_s 2,000 (1,000 to 9,000) 3,000 (2,000 to 4,000) tie: 2.11 (0.20 to 4.40)");
     }
 
     @Test
     void tablesCompareWithABaseline() {
         var results = List.of(produce(BrokerType.BASELINE, 4000), produce(BrokerType.MOLDAU, 3000));
-        var steady =
-                SteadyReport.render(
-                        new Comparison(Workload.PRODUCE, List.of(), results),
-                        "compare",
-                        Map.of("commit", "b", "baselineCommit", "a"));
 
         assertThat(Report.table(results))
                 .isEqualToNormalizingWhitespace(
-                        "WORKLOAD METRIC BASELINE MOLDAU MOLDAU/BASELINE produce records_per_s 4,000 3,000 0.750");
-        assertThat(steady.replaceAll(" +", " "))
-                .contains(
-                        "Commit b, baseline a,",
-                        "| Baseline | Moldau |",
-                        "| 4,000 | 3,000 | 0.750 |");
+                        "WORKLOAD METRIC BASELINE MOLDAU MOLDAU/BASELINE produce records_per_s 4,000 3,000 0.75 (one run)");
     }
 
     @Test
@@ -67,18 +57,11 @@ class ReportTest {
 
         var json =
                 new ObjectMapper()
-                        .readTree(
-                                Report.json(
-                                        Map.of("nodes", 3),
-                                        results,
-                                        List.of(
-                                                new Warmup(
-                                                        "kafka", "produce", false, 70, 1,
-                                                        results))));
+                        .readTree(Report.json(Map.of("nodes", 3), results, results.subList(0, 1)));
 
         assertThat(json.at("/parameters/nodes").asInt()).isEqualTo(3);
         assertThat(json.at("/results/0/metrics/records_per_s").asDouble()).isEqualTo(12.5);
-        assertThat(json.at("/warmups/0/firstMinuteRounds").asInt()).isEqualTo(1);
+        assertThat(json.at("/warmups/0/system").asText()).isEqualTo("kafka");
         assertThat(json.at("/results/1/error").asText()).isEqualTo("disk full");
     }
 }

@@ -1,11 +1,11 @@
 package io.moldau.benchmarks.page;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.moldau.benchmarks.compare.Result;
-import io.moldau.benchmarks.compare.Warmup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,6 @@ class DocumentsTest {
     @TempDir Path results;
     private final List<Section> sections = new Sections(false, 1).all();
     private final Map<String, Double> values = new LinkedHashMap<>();
-    private boolean kafkaIsSteady = true;
     private boolean smoke;
 
     @BeforeEach
@@ -62,24 +61,11 @@ class DocumentsTest {
         var outputs = new ArrayList<Output>();
         for (var invocation : section.invocations()) {
             var rounds = new ArrayList<Result>();
-            var warmups = new ArrayList<Warmup>();
             for (var run :
                     recorded.required(section.name()).required(outputs.size()).properties()) {
-                var round = round(section, run.getKey(), run.getValue().asText());
-                rounds.add(round);
-                if (invocation.arguments().contains("--steady")) {
-                    boolean steady = kafkaIsSteady || round.system().equals("moldau");
-                    warmups.add(
-                            new Warmup(
-                                    round.system(),
-                                    round.workload(),
-                                    steady,
-                                    70,
-                                    1,
-                                    List.of(round)));
-                }
+                rounds.add(round(section, run.getKey(), run.getValue().asText()));
             }
-            outputs.add(new Output(invocation.command(), "MinIO", rounds, warmups));
+            outputs.add(new Output(invocation.command(), "MinIO", rounds));
         }
         return outputs;
     }
@@ -93,6 +79,17 @@ class DocumentsTest {
         }
         var words = run.split(" ", -1);
         return new Result(words[0], words[1], metrics, "");
+    }
+
+    private HeadlineResult headline() throws IOException {
+        var setup = new Setup("2.0.0", "def456", "later", "4.4.0", "25", 2, 24, false);
+        var result =
+                new HeadlineResult(
+                        setup,
+                        "benchmarks/headline --warmup 900",
+                        outputsOf(Sections.HEADLINE).getFirst().results(),
+                        List.of());
+        return HeadlineResult.read(Files.writeString(results.resolve("run"), result.json()));
     }
 
     private String text(String file) throws IOException {
@@ -122,13 +119,14 @@ class DocumentsTest {
 
     @Test
     void thePageHasEveryCommandAndLabelledFigures() throws IOException {
-        values.put("three-nodes kafka produce records_per_s", 30_000.0);
-        values.put("three-nodes moldau produce records_per_s", 61_234.5);
+        values.put("headline kafka produce records_per_s", 30_000.0);
+        values.put("headline moldau produce records_per_s", 61_234.5);
 
         write();
 
         assertThat(text(Documents.PAGE))
-                .contains("| Produce on three nodes | Records/s | 30,000 | 61,235 | 2 |")
+                .contains(
+                        "| Produce, which only Moldau syncs | Records/s | 30,000 | 61,235 | 2.04 (one run) |")
                 .contains(
                         sections.stream()
                                 .flatMap(section -> section.invocations().stream())
@@ -137,50 +135,91 @@ class DocumentsTest {
     }
 
     @Test
-    void bothPagesSayThatKafkaWasNotSteady() throws IOException {
-        kafkaIsSteady = false;
-        values.put("three-nodes kafka produce jit_cpu_percent", 12.3);
+    void bothPagesNameTheSystemsThatWereStillCompiling() throws IOException {
+        values.put("headline kafka produce jit_cpu_percent", 12.3);
         values.put("failover kafka failover jit_cpu_percent", 40.0);
+        values.put("failover moldau failover jit_cpu_percent", 3.0);
 
         write();
 
-        assertThat(text(Documents.PAGE))
-                .contains("| 1 | Kafka 12% |", "| 1 | Kafka 40%, Moldau 1% |");
-        assertThat(text(Documents.README))
-                .contains(
-                        "not in a steady state under 28 of the 28 loads",
-                        "Of these, 11 have a fixed warm-up",
-                        "no steady state under these loads: Produce on three nodes;",
-                        "; Produce with TLS on three nodes");
+        assertThat(text(Documents.PAGE)).contains(") | Kafka 12% |", ") | Kafka 40%, Moldau 3% |");
+        assertThat(text(Documents.README)).contains("still compiling under 2 of these 6 loads");
     }
 
     @Test
-    void theReadmeNamesTheLoadsOnWhichMoldauIsWorseAndNoOthers() throws IOException {
+    void theReadmeListsTheLossesButNoTies() throws IOException {
         values.put("share-groups moldau share-single records_per_s", 6.0);
         values.put("tls moldau produce broker_cpu_s_per_million_records", 10.2);
         values.put("one-node moldau commits commits_per_s", 20.0);
         values.put("failover moldau failover ack_gap_ms", 3.0);
+        values.put("headline moldau consume broker_cpu_s_per_gb", 12.0);
 
         write();
 
         assertThat(text(Documents.README).lines().filter(line -> line.contains("against Kafka's")))
                 .containsExactly(
-                        "- **Produce with TLS on three nodes.** Broker CPU, s per GB: 10.2 against Kafka's 10.",
-                        "- **Share group, one record per fetch.** Records/s: 6 against Kafka's 10.");
+                        "- **Consume**. Broker CPU, s per GB: 12 against Kafka's 10 in one run.",
+                        "- **Share group, one record per fetch**. Records/s: 6 against Kafka's 10 in one run.");
         assertThat(text(Documents.README))
                 .contains(
-                        "Share group, one record per fetch (Records/s): 10 and 6]",
-                        "writes pause for 3 ms; on Kafka, for 10 ms.")
-                .contains("not in a steady state under 11 of the 28 loads")
-                .doesNotContain("no steady state");
-        assertThat(text(Documents.CHART))
-                .contains("Share group, one record")
-                .doesNotContain("TLS", "commits on one node");
+                        "Offset commits (Commits/s): 10 and 10, a tie;",
+                        "writes pause for 3 ms; on Kafka, for 10 ms.");
+        assertThat(text(Documents.PAGE)).contains("| 10 | 10.2 | tie: 1.02 (one run) |");
+        assertThat(text(Documents.CHART)).contains("Offset commits").doesNotContain("TLS");
+    }
+
+    @Test
+    void aNewHeadlineLeavesTheOtherSectionsWithTheirOwnVersion() throws IOException {
+        values.put("share-groups moldau share-single records_per_s", 6.0);
+        write();
+        var directory = new ResultsDirectory(results);
+
+        Documents.writeHeadline(headline(), directory, copy);
+
+        assertThat(text(Documents.PAGE))
+                .containsSubsequence(
+                        "benchmarks/headline --warmup 900",
+                        "Moldau 2.0.0 at commit def456",
+                        "Moldau 1.2.3 at commit abc123");
+        assertThat(text(Documents.README)).contains("Moldau 2.0.0", "fetch**, at commit abc123.");
+        assertThat(directory.read(Sections.HEADLINE)).contains(headline().entry());
+    }
+
+    @Test
+    void twoHeadlinesAgreeOnlyIfAllSpreadsOverlap() throws IOException {
+        var first = headline();
+        values.put("headline moldau commits commits_per_s", 11.0);
+        var close = headline();
+        values.put("headline moldau commits commits_per_s", 15.0);
+        var far = headline();
+
+        assertThat(first.compareWith(close).isComplete()).isTrue();
+        assertThat(first.compareWith(far).isComplete()).isFalse();
+        assertThat(first.compareWith(far).rows())
+                .filteredOn(row -> row.contains("NO"))
+                .extracting(List::getFirst)
+                .containsExactly("Offset commits");
+    }
+
+    /// Otherwise a figure was edited by hand, or the layout has changed without the pages.
+    @Test
+    void theRealPagesMatchTheStoredResults() throws IOException {
+        var directory = new ResultsDirectory(CHECKOUT.resolve("benchmarks/results"));
+        var stored = new LinkedHashMap<Section, ResultsDirectory.Entry>();
+        for (var section : sections) {
+            stored.put(section, directory.read(section).orElseThrow());
+        }
+
+        Documents.write(stored, copy, results);
+
+        FILES.forEach(file ->
+                assertThat(copy.resolve(file))
+                        .hasSameTextualContentAs(CHECKOUT.resolve(file), UTF_8));
     }
 
     @Test
     void barsAreProportionalToTheMedians() throws Exception {
-        values.put("three-nodes moldau produce records_per_s", 20.0);
+        values.put("headline moldau produce records_per_s", 20.0);
 
         write();
 

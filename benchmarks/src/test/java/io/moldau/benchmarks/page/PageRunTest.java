@@ -72,7 +72,7 @@ class PageRunTest {
                 };
         assertThatThrownBy(() -> run().measure(SECTIONS)).hasMessage("interrupted");
 
-        run().measure(run().missing());
+        run().measure(run().outdated());
 
         assertThat(measured).containsExactly("a", "b", "b", "c");
         assertThat(storedRuns()).containsExactly(1.0, 3.0, 4.0);
@@ -97,29 +97,38 @@ class PageRunTest {
     }
 
     @Test
-    void anotherBuildOrMachineOrASmokeRunIsRejectedBeforeItMeasures() throws Exception {
+    void aSmokeRunIsRejectedBeforeItReplacesARealResult() throws Exception {
         run().measure(SECTIONS.subList(0, 1));
+        setup = setup("c1", "build1", 2, true);
 
-        for (var other :
-                List.of(
-                        setup("c2", "build2", 2, false),
-                        setup("c1", "build1", 4, false),
-                        setup("c1", "build1", 2, true))) {
-            setup = other;
-            assertThatThrownBy(() -> run().measure(run().missing()))
-                    .isInstanceOf(RejectedException.class)
-                    .hasMessageContainingAll("a.json", "cannot be mixed", other.toString());
-        }
+        assertThatThrownBy(() -> run().measure(run().outdated()))
+                .isInstanceOf(RejectedException.class)
+                .hasMessageContainingAll("a.json", "cannot be mixed", setup.toString());
         assertThat(measured).containsExactly("a");
     }
 
     @Test
-    void completeResultsOfAnotherBuildAreRejected() throws Exception {
+    void resultsOfAnotherBuildOrMachineAreOutdated() throws Exception {
+        run().measure(SECTIONS);
+
+        for (var other :
+                List.of(setup("c2", "build2", 2, false), setup("c1", "build1", 4, false))) {
+            setup = other;
+            assertThat(run().outdated()).isEqualTo(SECTIONS);
+            assertThat(run().missing()).isEmpty();
+        }
+    }
+
+    @Test
+    void eachResultKeepsItsOwnSetup() throws Exception {
         run().measure(SECTIONS);
         setup = setup("c2", "build2", 2, false);
 
-        assertThatThrownBy(() -> run().measure(run().missing()))
-                .isInstanceOf(RejectedException.class);
+        run().measure(SECTIONS.subList(0, 1));
+
+        assertThat(run().stored().values())
+                .extracting(entry -> entry.setup().commit())
+                .containsExactly("c2", "c1", "c1");
     }
 
     @Test
@@ -127,9 +136,9 @@ class PageRunTest {
         run().measure(SECTIONS.subList(0, 1));
         setup = setup("c2", "build1", 2, false);
 
-        run().measure(run().missing());
+        run().measure(run().outdated());
 
-        assertThat(storedRuns()).hasSize(3);
+        assertThat(measured).containsExactly("a", "b", "c");
     }
 
     @Test
@@ -139,16 +148,6 @@ class PageRunTest {
         assertThatThrownBy(() -> run().measure(SECTIONS))
                 .hasMessageContaining("executable changed");
         assertThat(run().stored()).isEmpty();
-    }
-
-    @Test
-    void aResultThatWasCopiedFromAnotherBuildIsRejected() throws Exception {
-        run().measure(SECTIONS);
-        var file = directory.resolve("c.json");
-        Files.writeString(file, Files.readString(file).replace("build1", "build2"));
-
-        assertThatThrownBy(() -> run().stored())
-                .hasMessageContainingAll("c.json", "cannot be mixed");
     }
 
     @ParameterizedTest

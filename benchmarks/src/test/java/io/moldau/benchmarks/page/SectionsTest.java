@@ -21,8 +21,9 @@ class SectionsTest {
                 .allSatisfy(invocation -> assertThat(unmatchedArguments(invocation)).isEmpty());
     }
 
-    private static List<String> unmatchedArguments(Invocation invocation) {
-        return new CommandLine(invocation.program().mainClass())
+    private static List<String> unmatchedArguments(Invocation invocation)
+            throws ClassNotFoundException {
+        return new CommandLine(Class.forName(invocation.program().mainClass()))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .parseArgs(invocation.arguments().toArray(String[]::new))
                 .unmatched();
