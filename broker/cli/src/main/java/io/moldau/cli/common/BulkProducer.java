@@ -1,16 +1,20 @@
 package io.moldau.cli.common;
 
 import io.moldau.broker.client.ClusterClient;
+import io.moldau.env.HostPort;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -18,6 +22,7 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /// Produces the input of a command to one topic, and enlarges the batches if the input is large.
 ///
@@ -42,8 +47,9 @@ public final class BulkProducer implements AutoCloseable {
     /// Lets a large batch fill. A line that follows a large input waits for this long.
     private static final int LINGER_MS = 25;
 
-    /// Each partition has an open batch, and one request can carry all of them.
-    private static final int ALL_BATCHES_BYTES_MAX = 3 << 20;
+    /// Each partition has an open batch, and one request can carry all of them. This is Kafka's
+    /// default of `max.request.size`, which brokers accept.
+    private static final int ALL_BATCHES_BYTES_MAX = 1 << 20;
 
     /// A batch can exceed `batch.size`, because the producer only estimates its compressed size,
     /// and the topic may have another compression type.
@@ -67,13 +73,33 @@ public final class BulkProducer implements AutoCloseable {
         this.topic = topic;
         // A fixed buffer takes a large request in pieces, and Java copies the whole rest for each.
         this.settings.putIfAbsent(ProducerConfig.SEND_BUFFER_CONFIG, -1);
-        // With acks=0, the second producer could overtake records that the leader has yet to read.
-        isBatchSizeFinal =
-                String.valueOf(settings.get(ProducerConfig.ACKS_CONFIG)).strip().equals("0")
-                        || settings.containsKey(ProducerConfig.BATCH_SIZE_CONFIG)
-                        || settings.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)
-                        || settings.containsKey(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
+        isBatchSizeFinal = !mayEnlargeBatches(settings);
         producer = ByteClients.producer(this.settings);
+    }
+
+    static boolean mayEnlargeBatches(Map<?, ?> settings) {
+        var acks = text(settings, ProducerConfig.ACKS_CONFIG, "all");
+        boolean isIdempotent =
+                (acks.equals("all") || acks.equals("-1"))
+                        && text(settings, ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "true")
+                                .equals("true")
+                        && !text(settings, ProducerConfig.RETRIES_CONFIG, "").equals("0");
+        // With acks=0, the second producer could overtake records that the leader has yet to read.
+        // A compressed batch can exceed any margin, and only sequence numbers keep its parts in
+        // order.
+        return !acks.equals("0")
+                && (isIdempotent || !isCompressed(settings))
+                && !settings.containsKey(ProducerConfig.BATCH_SIZE_CONFIG)
+                && !settings.containsKey(ProducerConfig.BUFFER_MEMORY_CONFIG)
+                && !settings.containsKey(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
+    }
+
+    private static boolean isCompressed(Map<?, ?> settings) {
+        return !text(settings, ProducerConfig.COMPRESSION_TYPE_CONFIG, "none").equals("none");
+    }
+
+    private static String text(Map<?, ?> settings, String name, String byDefault) {
+        return Objects.toString(settings.get(name), byDefault).strip().toLowerCase(Locale.ROOT);
     }
 
     public void send(ProducerRecord<byte[], byte[]> record, Callback callback) {
@@ -103,8 +129,12 @@ public final class BulkProducer implements AutoCloseable {
     /// All records must have their results.
     private void enlargeBatches() {
         isBatchSizeFinal = true;
-        var codec = settings.getOrDefault(ProducerConfig.COMPRESSION_TYPE_CONFIG, "none");
-        int batchBytes = batchBytes(findTopicLimit(), partitions().size(), !codec.equals("none"));
+        var partitions = partitions();
+        int batchBytes =
+                batchBytes(
+                        findTopicLimit(partitions.getFirst().leader()),
+                        partitions.size(),
+                        isCompressed(settings));
         if (batchBytes > BATCH_BYTES_DEFAULT) {
             settings.put(ProducerConfig.BATCH_SIZE_CONFIG, batchBytes);
             settings.putIfAbsent(ProducerConfig.LINGER_MS_CONFIG, LINGER_MS);
@@ -126,7 +156,12 @@ public final class BulkProducer implements AutoCloseable {
     }
 
     /// Returns 0 if the limit is unknown, as it is to a user without DescribeConfigs on the topic.
-    private int findTopicLimit() {
+    ///
+    /// @param leader that of a partition, because a bootstrap server may not respond
+    private int findTopicLimit(@Nullable Node leader) {
+        if (leader == null || leader.isEmpty()) {
+            return 0;
+        }
         var names = List.of(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, TopicConfig.SEGMENT_BYTES_CONFIG);
         var resource =
                 new DescribeConfigsResource()
@@ -136,7 +171,7 @@ public final class BulkProducer implements AutoCloseable {
         try (var cluster = new ClusterClient(settings)) {
             var response =
                     cluster.send(
-                            cluster.anyBroker(),
+                            new HostPort(leader.host(), leader.port()),
                             new DescribeConfigsRequestData().setResources(List.of(resource)),
                             DESCRIBE_CONFIGS_VERSION_MAX,
                             DescribeConfigsResponseData.class);

@@ -26,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.errors.WakeupException;
@@ -46,9 +47,6 @@ public final class ConsumeCommand extends MoldauCommand {
 
     /// A group keeps Kafka's default, because a slow reader must take a poll's records in time.
     private static final int POLL_RECORDS_MAX = 2000;
-
-    /// A read with an end waits for no new record, but its last fetch delays the close.
-    private static final int FETCH_WAIT_MS = 10;
 
     @Mixin private ClientOptions client;
 
@@ -235,9 +233,6 @@ public final class ConsumeCommand extends MoldauCommand {
         } else {
             defaults.put("max.poll.records", POLL_RECORDS_MAX);
         }
-        if (end != null && end.isDue()) {
-            defaults.put("fetch.max.wait.ms", FETCH_WAIT_MS);
-        }
         var properties = client.properties(defaults);
         // A commit after --offset would pass the records before it.
         boolean commits =
@@ -291,6 +286,10 @@ public final class ConsumeCommand extends MoldauCommand {
                     out.awaitReader(shutdown);
                     progress.commit(out.delivered());
                 }
+            }
+            if (group == null) {
+                // There is no group to leave, and the last fetch may wait for new records.
+                consumer.close(CloseOptions.timeout(Duration.ZERO));
             }
             return printer.finish();
         }

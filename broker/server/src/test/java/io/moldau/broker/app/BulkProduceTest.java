@@ -50,7 +50,10 @@ class BulkProduceTest {
         run("topics create " + topic + " --partitions 1" + topicOptions, "");
         run("produce " + topic + options, INPUT);
         assertThat(run("consume " + topic + " -e", "").strip()).isEqualTo(INPUT.strip());
+        return largestBatch(topic);
+    }
 
+    private int largestBatch(String topic) throws IOException {
         var segment = directory.resolve(topic + "-0").resolve("0".repeat(20) + ".log");
         int largest = 0;
         for (var batch :
@@ -67,5 +70,13 @@ class BulkProduceTest {
         assertThat(largestBatch("small", " -c max.message.bytes=100000", ""))
                 .isLessThanOrEqualTo(50_000);
         assertThat(largestBatch("own", "", " -X batch.size=15000")).isLessThanOrEqualTo(15_000);
+    }
+
+    @Test
+    void theBatchesOfAllPartitionsFitInARequestOfTheDefaultSize() throws IOException {
+        run("topics create wide --partitions 8", "");
+        run("produce wide -p 0", INPUT);
+
+        assertThat(largestBatch("wide")).isLessThanOrEqualTo((1 << 20) / 8);
     }
 }
