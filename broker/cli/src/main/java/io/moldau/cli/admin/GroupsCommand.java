@@ -12,6 +12,7 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.CommandGroup;
 import io.moldau.cli.common.ConnectedCluster;
 import io.moldau.cli.common.GroupOffsets;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.OffsetArguments;
 import io.moldau.cli.common.OffsetLookups;
@@ -29,7 +30,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -139,10 +139,7 @@ public final class GroupsCommand extends CommandGroup {
 
         private void describeAll(Admin admin) throws Exception {
             try (var consumers = new LagReader.Consumers(client().properties(LagReader.SETTINGS))) {
-                for (var part :
-                        names.stream()
-                                .gather(Gatherers.windowFixed(GroupOffsets.GROUPS_MAX))
-                                .toList()) {
+                for (var part : Lookups.batches(names, GroupOffsets.GROUPS_MAX)) {
                     var batch =
                             new Batch(
                                     new GroupDescriptions(admin, part),

@@ -24,16 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// Finds a group's [GroupLag]s with the Kafka protocol alone. Offsets show neither the age of the
 /// first unread record nor whether it exists, so that record is fetched.
 final class LagReader {
-    /// One batch per partition is sufficient. The consumer then fetches ahead, and a request that
-    /// waits at the end of a log delays the next one.
+    /// One batch per partition is sufficient.
     static final Map<String, ?> SETTINGS =
-            Map.of(
-                    "max.partition.fetch.bytes",
-                    1,
-                    "fetch.max.wait.ms",
-                    10,
-                    "auto.offset.reset",
-                    "none");
+            Map.of("max.partition.fetch.bytes", 1, "auto.offset.reset", "none");
 
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -50,7 +43,13 @@ final class LagReader {
 
         /// @param settings consumer settings; the consumer joins no group
         Consumers(Properties settings) {
-            this.settings = settings;
+            this.settings = (Properties) settings.clone();
+            // With an application's settings, the consumer would commit offsets for its group.
+            this.settings.remove("group.id");
+            this.settings.put("enable.auto.commit", "false");
+            // The consumer fetches ahead, and a request that waits at the end of a log delays the
+            // next group.
+            this.settings.putIfAbsent("fetch.max.wait.ms", "10");
         }
 
         private KafkaConsumer<byte[], byte[]> get() {

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
-import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
@@ -208,10 +207,7 @@ public final class TopicsCommand extends CommandGroup {
             var selected = names.isEmpty() ? admin.listTopics().names().get() : names;
             var topics = describe(admin, selected).values();
             offlineNotice(admin, topics).ifPresent(this::printNotice);
-            for (var part :
-                    topics.stream()
-                            .gather(Gatherers.windowFixed(Lookups.RESOURCES_PER_REQUEST))
-                            .toList()) {
+            for (var part : Lookups.batches(topics, Lookups.RESOURCES_PER_REQUEST)) {
                 var configs =
                         admin.describeConfigs(
                                         part.stream().map(DescribeTopics::resourceOf).toList())

@@ -31,7 +31,6 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -62,10 +61,6 @@ record ClusterReader(
 
     static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
 
-    static <T> List<List<T>> batches(Collection<T> items, int size) {
-        return items.stream().gather(Gatherers.windowFixed(size)).toList();
-    }
-
     static <K, V> V resultOf(Map<K, KafkaFuture<V>> results, K key)
             throws ExecutionException, InterruptedException {
         return Objects.requireNonNull(results.get(key)).get();
@@ -77,7 +72,7 @@ record ClusterReader(
             String objects, Collection<K> keys, Function<List<K>, Map<K, KafkaFuture<V>>> request)
             throws Exception {
         var results = new HashMap<K, KafkaFuture<V>>();
-        for (var batch : batches(keys, Lookups.RESOURCES_PER_REQUEST)) {
+        for (var batch : Lookups.batches(keys, Lookups.RESOURCES_PER_REQUEST)) {
             progress.show(
                     "Reading %s %s"
                             .formatted(objects, ProgressLine.bar(results.size(), keys.size())));

@@ -126,7 +126,7 @@ record Deletions(Map<Target, List<String>> effects, List<String> warnings) {
             throws Exception {
         var loss = new SettingsLoss(cluster.admin(), cluster.api().diagnostics());
         int done = 0;
-        for (var batch : ClusterReader.batches(candidates, Lookups.RESOURCES_PER_REQUEST)) {
+        for (var batch : Lookups.batches(candidates, Lookups.RESOURCES_PER_REQUEST)) {
             var changes = new HashMap<ConfigResource, Collection<AlterConfigOp>>();
             batch.forEach(each ->
                     changes.put(each.resource(), AlterConfigOps.of(each.set(), each.reset())));

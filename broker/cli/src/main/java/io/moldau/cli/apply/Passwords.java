@@ -7,6 +7,7 @@ import io.moldau.broker.admin.model.AccessModel.CredentialChecks;
 import io.moldau.broker.admin.model.AccessModel.CredentialMatch;
 import io.moldau.cli.admin.UsersCommand;
 import io.moldau.cli.apply.file.Setup;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.ProgressLine;
 import io.moldau.metadata.SaltedCredential;
 import java.security.GeneralSecurityException;
@@ -36,7 +37,7 @@ final class Passwords {
         var differing = new ArrayList<Setup.User>();
         int done = 0;
         for (var batch :
-                ClusterReader.batches(
+                Lookups.batches(
                         users, CredentialChecks.ITEMS_MAX / UsersCommand.ALL_MECHANISMS.size())) {
             cluster.progress().show("Comparing passwords " + ProgressLine.bar(done, users.size()));
             var passwords = new HashMap<String, String>();

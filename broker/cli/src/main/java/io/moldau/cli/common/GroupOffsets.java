@@ -67,7 +67,7 @@ public final class GroupOffsets {
             throws ExecutionException, InterruptedException {
         var known = logOffsets.get(lookup);
         if (known == null) {
-            known = request(lookup, committedPartitions(), new OfflinePartitions());
+            known = groups.size() == 1 ? Map.of() : requestForAll(lookup);
             logOffsets.put(lookup, known);
         }
         var found = new HashMap<TopicPartition, Long>();
@@ -82,6 +82,14 @@ public final class GroupOffsets {
         }
         found.putAll(request(lookup, missing, offline));
         return found;
+    }
+
+    private Map<TopicPartition, Long> requestForAll(Lookup lookup) throws InterruptedException {
+        try {
+            return request(lookup, committedPartitions(), new OfflinePartitions());
+        } catch (ExecutionException _) {
+            return Map.of(); // Only the groups that read the failing partition fail.
+        }
     }
 
     private Map<TopicPartition, Long> request(

@@ -1,9 +1,11 @@
 package io.moldau.cli.common;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -20,6 +22,10 @@ public final class Lookups {
     public static final int RESOURCES_PER_REQUEST = 500;
 
     private Lookups() {}
+
+    public static <T> List<List<T>> batches(Collection<T> items, int size) {
+        return items.stream().gather(Gatherers.windowFixed(size)).toList();
+    }
 
     /// Waits for a result. Returns empty if the request fails with one of the `expected` errors.
     public static <T> Optional<T> find(KafkaFuture<T> result, Class<?>... expected)

@@ -2,6 +2,7 @@ package io.moldau.cli.compat;
 
 import io.moldau.cli.common.CliSession;
 import io.moldau.cli.common.GroupOffsets;
+import io.moldau.cli.common.Lookups;
 import io.moldau.cli.common.OfflinePartitions;
 import io.moldau.cli.common.OffsetLookups;
 import io.moldau.cli.text.PaddedColumns;
@@ -16,7 +17,6 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.MemberAssignment;
@@ -55,8 +55,7 @@ final class KafkaGroupDescriptions {
 
     void print(List<String> names) throws Exception {
         var groups = new TreeMap<>(admin.describeConsumerGroups(names).all().get()).values();
-        for (var part :
-                groups.stream().gather(Gatherers.windowFixed(GroupOffsets.GROUPS_MAX)).toList()) {
+        for (var part : Lookups.batches(groups, GroupOffsets.GROUPS_MAX)) {
             var offsets =
                     new GroupOffsets(
                             admin, part.stream().map(ConsumerGroupDescription::groupId).toList());

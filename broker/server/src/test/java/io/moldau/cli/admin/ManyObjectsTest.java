@@ -1,12 +1,18 @@
 package io.moldau.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.moldau.broker.admin.resource.ApiTestClient;
 import io.moldau.broker.app.InProcessNodes;
 import io.moldau.broker.app.TestNodes;
 import io.moldau.cli.CommandResult;
+import io.moldau.cli.common.GroupOffsets;
+import io.moldau.cli.common.OfflinePartitions;
+import io.moldau.cli.common.OffsetLookups;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,10 +22,15 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -29,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ManyObjectsTest {
     private static final int COUNT = 40;
     private static final long HOUR_MS = Duration.ofHours(1).toMillis();
+    private static final TopicPartition SHARED = new TopicPartition("shared", 0);
     private static final List<String> TOPICS = names("topic");
     private static final List<String> GROUPS = names("group");
     private static final Pattern REQUEST_COUNT =
@@ -58,8 +70,7 @@ class ManyObjectsTest {
                         producer.send(
                                 new ProducerRecord<>("shared", 0, timestampMs, "key", "value"));
                 admin.alterConsumerGroupOffsets(
-                                GROUPS.get(i),
-                                Map.of(new TopicPartition("shared", 0), new OffsetAndMetadata(i)))
+                                GROUPS.get(i), Map.of(SHARED, new OffsetAndMetadata(i)))
                         .all()
                         .get();
                 everywhere.put(new TopicPartition(TOPICS.get(i), 0), new OffsetAndMetadata(0));
@@ -138,6 +149,54 @@ class ManyObjectsTest {
         assertThat(result.text())
                 .contains("group-1", "There is no group unknown.")
                 .doesNotContain("group-2");
+    }
+
+    @Test
+    void describingCommitsNothingForTheGroupOfTheClientSettings() throws Exception {
+        run("groups describe group-20 group-30 -X group.id=group-0 -X enable.auto.commit=true")
+                .assertSuccess();
+
+        try (var admin = nodes.clients().admin()) {
+            assertThat(OffsetLookups.committed(admin, "group-0").get(SHARED).offset()).isZero();
+        }
+    }
+
+    @Test
+    void failingPartitionFailsOnlyItsOwnGroups() throws Exception {
+        var failing = new TopicPartition("topic-0", 0);
+        try (var admin = nodes.clients().admin()) {
+            InvocationHandler handler =
+                    (_, method, arguments) -> {
+                        if (!method.getName().equals("listOffsets")
+                                || !(arguments[0] instanceof Map<?, ?> specs)
+                                || !specs.containsKey(failing)) {
+                            return method.invoke(admin, arguments);
+                        }
+                        var failure =
+                                new KafkaFutureImpl<ListOffsetsResult.ListOffsetsResultInfo>();
+                        failure.completeExceptionally(new KafkaStorageException());
+                        var results =
+                                new HashMap<
+                                        TopicPartition,
+                                        KafkaFuture<ListOffsetsResult.ListOffsetsResultInfo>>();
+                        specs.keySet()
+                                .forEach(partition ->
+                                        results.put((TopicPartition) partition, failure));
+                        return new ListOffsetsResult(results);
+                    };
+            var faulty =
+                    (Admin)
+                            Proxy.newProxyInstance(
+                                    Admin.class.getClassLoader(),
+                                    new Class<?>[] {Admin.class},
+                                    handler);
+            var offsets = new GroupOffsets(faulty, List.of("group-0", "mirror"));
+
+            assertThat(offsets.ends(List.of(SHARED), new OfflinePartitions()))
+                    .containsEntry(SHARED, (long) COUNT);
+            assertThatThrownBy(() -> offsets.ends(List.of(failing), new OfflinePartitions()))
+                    .hasCauseInstanceOf(KafkaStorageException.class);
+        }
     }
 
     @Test
