@@ -68,8 +68,8 @@ final class JournalFile {
 
     /// Durably creates the file.
     ///
-    /// @param afterStep receives the fraction of the file that is filled
-    void create(DoubleConsumer afterStep) {
+    /// @param betweenSteps receives the fraction of the file that is filled
+    void create(DoubleConsumer betweenSteps) {
         try {
             disk.create(path).close();
             var opened = disk.openUncached(path);
@@ -77,7 +77,9 @@ final class JournalFile {
             for (int at = 0; at < sizeBytes; at += Zeros.BUFFER.capacity()) {
                 int count = Math.min(Zeros.BUFFER.capacity(), sizeBytes - at);
                 write(opened, Zeros.BUFFER.slice(0, count), at);
-                afterStep.accept((double) (at + count) / sizeBytes);
+                if (at + count < sizeBytes) {
+                    betweenSteps.accept((double) (at + count) / sizeBytes);
+                }
             }
             opened.force(true);
         } catch (IOException e) {

@@ -22,7 +22,6 @@ import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,13 +134,19 @@ public final class ProcessMetrics extends MetricSource {
         return Math.clamp(1 - perSecond / TimeUnit.SECONDS.toNanos(1), 0, 1);
     }
 
-    /// Returns the average CPU time of the shard threads, which also do the network I/O.
+    /// Returns the average CPU time of the shard threads, which also do the network I/O. The time
+    /// of the listeners' separate threads counts as theirs.
     private double networkCpuNanos() {
-        return Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
-                .filter(thread -> thread != null && thread.getThreadName().startsWith("shard-"))
-                .mapToLong(thread -> Math.max(0, threads.getThreadCpuTime(thread.getThreadId())))
-                .average()
-                .orElse(0);
+        int shards = 0;
+        double nanos = 0;
+        for (var thread : threads.getThreadInfo(threads.getAllThreadIds())) {
+            var name = thread == null ? "" : thread.getThreadName();
+            if (name.startsWith("shard-") || name.startsWith("net-")) {
+                shards += name.startsWith("shard-") ? 1 : 0;
+                nanos += (double) Math.max(0, threads.getThreadCpuTime(thread.getThreadId()));
+            }
+        }
+        return nanos / Math.max(1, shards);
     }
 
     /// Available only on Linux.

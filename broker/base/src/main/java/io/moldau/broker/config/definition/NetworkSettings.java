@@ -73,7 +73,8 @@ public final class NetworkSettings {
                             1,
                             "The minimum number of shard threads, which also read requests from sockets and"
                                     + " write responses; see num.io.threads. With a listener prefix, the number of"
-                                    + " separate threads for the connections of that listener.")
+                                    + " separate threads for the connections of that listener."
+                                    + " By default, TLS listeners have separate threads if another listener has no TLS.")
                     .withValidator(Range.atLeast(1));
     public static final Setting NUM_IO_THREADS =
             ofInt(
