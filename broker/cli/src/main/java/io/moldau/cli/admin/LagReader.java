@@ -38,7 +38,10 @@ final class LagReader {
 
     /// Creates a consumer when a group needs one, and keeps it for the next group.
     static final class Consumers implements AutoCloseable {
+        private static final String FETCH_WAIT = "fetch.max.wait.ms";
+
         private final Properties settings;
+        private boolean hasShortWait;
         private @Nullable KafkaConsumer<byte[], byte[]> current;
 
         /// @param settings consumer settings; the consumer joins no group
@@ -49,7 +52,20 @@ final class LagReader {
             this.settings.put("enable.auto.commit", "false");
             // The consumer fetches ahead, and a request that waits at the end of a log delays the
             // next group.
-            this.settings.putIfAbsent("fetch.max.wait.ms", "10");
+            hasShortWait = this.settings.putIfAbsent(FETCH_WAIT, "10") == null;
+        }
+
+        /// Kafka 3.6 and 3.7 cancel a read from the object store at the end of the wait.
+        ///
+        /// @return false if the consumers already have the default wait, or the user's
+        private boolean restoreDefaultWait() {
+            if (!hasShortWait) {
+                return false;
+            }
+            hasShortWait = false;
+            settings.remove(FETCH_WAIT);
+            close();
+            return true;
         }
 
         private KafkaConsumer<byte[], byte[]> get() {
@@ -115,10 +131,13 @@ final class LagReader {
             if (pending.isEmpty()) {
                 return Optional.empty();
             }
-            return Optional.of(
-                    wasThrottled(consumer)
-                            ? "Reading it timed out because a quota throttles this user or client id; run the command as another user."
-                            : "Reading it timed out; run the command again.");
+            if (wasThrottled(consumer)) {
+                return Optional.of(
+                        "Reading it timed out because a quota throttles this user or client id; run the command as another user.");
+            }
+            return consumers.restoreDefaultWait()
+                    ? findUnreadRecords(consumers)
+                    : Optional.of("Reading it timed out; run the command again.");
         } catch (TopicAuthorizationException denied) {
             return Optional.of(
                     "Reading it needs the operation Read on %s."
