@@ -443,7 +443,7 @@ collector=-XX:+UseSerialGC
 case "$command $2" in
     'start '*) broker_options; defer_compilation ;;
     '--train '*) broker_options; collector=-XX:+UseSerialGC ;;
-    'produce '* | 'consume '* | kafka-console-* | 'remote download' | 'backup verify') transfer_options ;;
+    'produce '* | 'consume '* | kafka-console-* | 'remote download' | 'backup verify' | 'strays export') transfer_options ;;
     'chaos run') case " $* " in *' --secure '* | *' --secure=true '*) transfer_options ;; *) tool_options ;; esac ;;
     'chaos sim') simulation_options ;;
     'chaos fuzz') fuzz_options ;;
