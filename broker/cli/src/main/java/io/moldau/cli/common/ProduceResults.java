@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,7 @@ public final class ProduceResults {
     private volatile @Nullable Exception firstFailure;
     private @Nullable Exception lastInvalid;
     private @Nullable Exception ofWholeBatch;
+    private long firstFailedLine;
     private long invalid;
     private long acknowledged;
 
@@ -38,6 +40,7 @@ public final class ProduceResults {
         }
         if (firstFailure == null) {
             firstFailure = failure;
+            firstFailedLine = line;
         }
         if (failure == lastInvalid) {
             ofWholeBatch = failure;
@@ -63,6 +66,10 @@ public final class ProduceResults {
     /// Prints the first invalid lines, and returns why records have failed, or null if none has.
     public synchronized @Nullable String report(Consumer<String> notices) {
         var failure = ofWholeBatch != null ? ofWholeBatch : firstFailure;
+        if (failure instanceof RecordTooLargeException && invalid == 0) {
+            // The producer splits a rejected batch until the record is alone.
+            return describe(Map.entry(firstFailedLine, failure));
+        }
         if (failure == null || ofWholeBatch != null || invalid == 0) {
             return failure == null ? null : messageOf(failure);
         }

@@ -287,7 +287,12 @@ public final class ProduceCommand extends MoldauCommand {
             try (var in = source.open();
                     var leaders =
                             new ProducerLeaderWatch(session(), producer::partitions, partition)) {
-                send(producer, leaders, reader(in), total);
+                send(
+                        producer,
+                        leaders,
+                        reader(in),
+                        total,
+                        new LargeRecordCheck(client, properties));
             }
         }
         return ExitStatus.OK;
@@ -414,7 +419,11 @@ public final class ProduceCommand extends MoldauCommand {
 
     /// @param total -1 if it is unknown
     private void send(
-            BulkProducer producer, ProducerLeaderWatch leaders, RecordReader reader, long total)
+            BulkProducer producer,
+            ProducerLeaderWatch leaders,
+            RecordReader reader,
+            long total,
+            LargeRecordCheck largeRecords)
             throws IOException {
         var results = new ProduceResults();
         var progress = new ProgressLine(session());
@@ -433,6 +442,7 @@ public final class ProduceCommand extends MoldauCommand {
                     var record = record(partitions, input);
                     if (total < 0) {
                         retention.requireKept(record);
+                        largeRecords.check(record);
                     }
                     producer.send(record, results.forLine(reader.line()));
                     if (!results.hasFailed()) {

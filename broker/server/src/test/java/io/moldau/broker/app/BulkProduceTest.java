@@ -72,6 +72,27 @@ class BulkProduceTest {
         assertThat(largestBatch("own", "", " -X batch.size=15000")).isLessThanOrEqualTo(15_000);
     }
 
+    private String rejectionOf(String input, int limit) {
+        run("topics create small --partitions 1 -c max.message.bytes=" + limit, "");
+        return CommandResult.of(
+                        "produce small -b " + InProcessNodes.address(nodes.node(1)),
+                        new ByteArrayInputStream(input.getBytes(UTF_8)))
+                .text();
+    }
+
+    @Test
+    void stopsBeforeALargePipedLineThatTheTopicWouldReject() {
+        assertThat(rejectionOf("a\nb\n" + "x".repeat(30_000) + "\nc\n", 20_000))
+                .contains("Line 3: ", "max.message.bytes", "The 2 records before it were sent.");
+        assertThat(run("consume small -e", "")).isEqualTo("a\nb\n");
+    }
+
+    @Test
+    void namesTheLineThatTheBrokerFindsTooLarge() {
+        assertThat(rejectionOf("x".repeat(2_000) + "\n", 1_000))
+                .contains("Not all records", "Line 1: ");
+    }
+
     @Test
     void theBatchesOfAllPartitionsFitInARequestOfTheDefaultSize() throws IOException {
         run("topics create wide --partitions 8", "");
