@@ -57,15 +57,28 @@ record CommitWorkloads(Clients clients) {
         return new PreparedLoad(
                 clients,
                 topic,
-                (seconds, metrics) -> {
-                    var latencies = new Latencies();
-                    metrics.begin();
-                    long commits = commitOffsets(seconds, members, threads, latencies);
-                    metrics.put("commits_per_s", commits / metrics.elapsedSeconds());
-                    metrics.putCpuPer("1000_commits", commits / 1e3);
-                    metrics.putPercentiles("commit", latencies);
-                },
+                roundOf(
+                        "commit",
+                        (seconds, latencies) ->
+                                commitOffsets(seconds, members, threads, latencies)),
                 () -> checkOffsets(topic, partitionCount, members));
+    }
+
+    private interface Loop {
+        /// Returns the number of operations.
+        long run(double seconds, Latencies latencies) throws Exception;
+    }
+
+    /// Returns a round that reports the rate, the CPU time and the latencies of an operation.
+    private static PreparedLoad.Round roundOf(String operation, Loop loop) {
+        return (seconds, metrics) -> {
+            var latencies = new Latencies();
+            metrics.begin();
+            long count = loop.run(seconds, latencies);
+            metrics.put(operation + "s_per_s", count / metrics.elapsedSeconds());
+            metrics.putCpuPer("1000_" + operation + "s", count / 1e3);
+            metrics.putPercentiles(operation, latencies);
+        };
     }
 
     private void checkOffsets(
@@ -145,15 +158,13 @@ record CommitWorkloads(Clients clients) {
         return new PreparedLoad(
                 clients,
                 topic,
-                (seconds, metrics) -> {
-                    var latencies = new Latencies();
-                    metrics.begin();
-                    long count = transact(seconds, producers, topic, values, latencies);
-                    metrics.put("transactions_per_s", count / metrics.elapsedSeconds());
-                    metrics.putCpuPer("1000_transactions", count / 1e3);
-                    metrics.putPercentiles("transaction", latencies);
-                    total.addAndGet(count);
-                },
+                roundOf(
+                        "transaction",
+                        (seconds, latencies) -> {
+                            long count = transact(seconds, producers, topic, values, latencies);
+                            total.addAndGet(count);
+                            return count;
+                        }),
                 () -> checkCommitted(topic, total.get() * TRANSACTION_RECORDS));
     }
 

@@ -64,7 +64,7 @@ final class ApplyCases {
                                 Floors.emptyJvm())));
     }
 
-    private static Case topics(String name, Case.Action action, Case.Action floor) {
+    private static Case topics(String name, Trial.Action action, Trial.Action floor) {
         return new Case(name, "topics", SMALL, USUAL, action, Peer.floor("admin client", floor));
     }
 
@@ -113,7 +113,7 @@ final class ApplyCases {
         admin.createTopics(topics).all().get();
     }
 
-    private static Case.Action floor(AdminAction action) {
+    private static Trial.Action floor(AdminAction action) {
         return trial -> {
             var admin = adminOf(trial);
             var topics = names(trial, "floor");

@@ -7,12 +7,8 @@ import org.jspecify.annotations.NullMarked;
 /// @param name unique among all suites, such as `topics list`
 /// @param unit what the sizes count, in the plural
 @NullMarked
-record Case(String name, String unit, int smallSize, int usualSize, Action action, Peer peer) {
-    /// Prepares the input, times one operation with its [Trial], and verifies the result.
-    interface Action {
-        void run(Trial trial) throws Exception;
-    }
-
+record Case(
+        String name, String unit, int smallSize, int usualSize, Trial.Action action, Peer peer) {
     int size(Scale scale) {
         return switch (scale) {
             case SMALL -> smallSize;

@@ -3,7 +3,6 @@ package io.moldau.benchmarks.features;
 import io.moldau.benchmarks.compare.Options;
 import java.nio.file.Path;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -92,10 +91,4 @@ final class FeatureOptions {
             usageHelp = true,
             description = "Prints this help.")
     boolean help;
-
-    List<Case> selectedCasesOf(Suite suite) {
-        return suite.cases().stream()
-                .filter(each -> only.matcher(suite.name() + "/" + each.name()).find())
-                .toList();
-    }
 }

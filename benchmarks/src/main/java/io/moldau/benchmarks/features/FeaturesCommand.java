@@ -37,7 +37,7 @@ public final class FeaturesCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         var suites =
                 Suites.all().stream()
-                        .filter(suite -> !options.selectedCasesOf(suite).isEmpty())
+                        .filter(suite -> !suite.casesMatching(options.only).isEmpty())
                         .toList();
         if (suites.isEmpty()) {
             return reject("no case matches --only; --report lists the cases");
@@ -50,7 +50,7 @@ public final class FeaturesCommand implements Callable<Integer> {
         var gaps = new ArrayList<Gap>();
         for (var suite : suites) {
             var results = store.read(suite);
-            for (var each : options.selectedCasesOf(suite)) {
+            for (var each : suite.casesMatching(options.only)) {
                 gaps.add(Gap.of(each, results.getOrDefault(each.name(), new CaseResult())));
             }
         }

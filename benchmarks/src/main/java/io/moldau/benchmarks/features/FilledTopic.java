@@ -18,7 +18,7 @@ record FilledTopic(String name, int records) {
 
     private static final int RECORD_BYTES = 1_000;
 
-    static Case caseOf(String name, Case.Action action, Peer peer) {
+    static Case caseOf(String name, Trial.Action action, Peer peer) {
         return new Case(name, "MB", SMALL_MB, USUAL_MB, action, peer);
     }
 

@@ -55,7 +55,7 @@ final class RecordCases {
                                 reader)));
     }
 
-    private static Case of(String name, Case.Action action, Peer peer) {
+    private static Case of(String name, Trial.Action action, Peer peer) {
         return new Case(name, "records", 1, USUAL_LINES, action, peer);
     }
 

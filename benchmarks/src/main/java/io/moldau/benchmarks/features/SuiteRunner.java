@@ -18,7 +18,7 @@ record SuiteRunner(FeatureOptions options, ResultStore store, Suite suite, Fixtu
         var commit = Commit.of(options.executable);
         boolean succeeded = true;
         for (var scale : new TreeSet<>(options.scales)) {
-            for (var each : options.selectedCasesOf(suite)) {
+            for (var each : suite.casesMatching(options.only)) {
                 var run =
                         results.computeIfAbsent(each.name(), _ -> new CaseResult())
                                 .update(options.label, commit);
@@ -36,7 +36,7 @@ record SuiteRunner(FeatureOptions options, ResultStore store, Suite suite, Fixtu
     }
 
     private boolean measure(
-            Case each, Scale scale, String system, Case.Action action, Map<Scale, Timing> timings)
+            Case each, Scale scale, String system, Trial.Action action, Map<Scale, Timing> timings)
             throws InterruptedException {
         var trial = new Trial(fixture, each.size(scale), Duration.ofSeconds(options.limitSeconds));
         System.err.printf(

@@ -25,6 +25,11 @@ final class Trial {
     /// Ends an action whose timed operation has reached the limit.
     static final class CutOffException extends Exception {}
 
+    /// Prepares the input, times one operation with its [Trial], and verifies the result.
+    interface Action {
+        void run(Trial trial) throws Exception;
+    }
+
     interface Operation {
         void run() throws Exception;
     }

@@ -137,8 +137,6 @@ record NameLookup(CommandLine commandLine, Duration timeout) {
 
     /// Any client chooses the name of its group. A name such as `-bhost:9092` would be an option.
     private static boolean isSafe(String name) {
-        return !name.isEmpty()
-                && !name.startsWith("-")
-                && name.chars().noneMatch(ControlCharacters::contains);
+        return !name.isEmpty() && !name.startsWith("-") && !ControlCharacters.occursIn(name);
     }
 }

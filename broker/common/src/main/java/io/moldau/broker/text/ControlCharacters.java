@@ -14,6 +14,16 @@ public final class ControlCharacters {
                 || (c >= 0x2066 && c <= 0x2069);
     }
 
+    /// Whether the text has one of them.
+    public static boolean occursIn(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (contains(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Replaces each of them. The length of the text does not change.
     public static String replace(String text) {
         char[] replaced = null;

@@ -77,12 +77,6 @@ public final class Json {
         }
     }
 
-    /// Whether a code point is a control character or an unpaired surrogate.
-    static boolean isUnprintable(int c) {
-        return ControlCharacters.contains(c)
-                || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
-    }
-
     /// Escapes the control characters above U+001F, and unpaired surrogates. Jackson's
     /// `CharacterEscapes` sees one `char` at a time, so it cannot tell these from a surrogate pair.
     /// All of them can occur only inside a JSON string, where an escape is equivalent.
@@ -92,7 +86,7 @@ public final class Json {
         int index = 0;
         while (index < json.length()) {
             int c = json.codePointAt(index);
-            if (isUnprintable(c)) {
+            if (JsonOutput.isUnprintable(c)) {
                 if (escaped == null) {
                     escaped = new StringBuilder();
                 }

@@ -147,10 +147,16 @@ public final class JsonOutput {
         return index;
     }
 
+    /// Whether a code point is a control character or an unpaired surrogate.
+    static boolean isUnprintable(int c) {
+        return ControlCharacters.contains(c)
+                || (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
+    }
+
     /// Writes a code point that is not printable ASCII, and returns the index after it.
     private static int encode(int c, byte[] bytes, int start) {
         int at = start;
-        if (Json.isUnprintable(c)) {
+        if (isUnprintable(c)) {
             bytes[at++] = '\\';
             bytes[at++] = 'u';
             for (int shift = 12; shift >= 0; shift -= 4) {

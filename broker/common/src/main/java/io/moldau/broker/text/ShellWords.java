@@ -11,7 +11,7 @@ public final class ShellWords {
 
     /// A text with [ControlCharacters] gets the escapes of bash and zsh, so that it can be printed.
     public static String quote(String text) {
-        if (text.chars().anyMatch(ControlCharacters::contains)) {
+        if (ControlCharacters.occursIn(text)) {
             var escaped = new StringBuilder("$'");
             for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
                 boolean isPlain = each >= ' ' && each < 0x7f && each != '\'' && each != '\\';

@@ -23,10 +23,8 @@ final class CsvEscapes {
     private CsvEscapes() {}
 
     static boolean isNeeded(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (ControlCharacters.contains(text.charAt(i))) {
-                return true;
-            }
+        if (ControlCharacters.occursIn(text)) {
+            return true;
         }
         var formula = FORMULA.matcher(text);
         return text.indexOf(';') < 0 ? formula.lookingAt() : formula.find();
