@@ -426,8 +426,10 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter implements Fr
     }
 
     /// See [ConnectionShutdown#closeForMemory].
-    void closeForMemory(long bytes) {
-        shutdown.closeForMemory(bytes);
+    void closeForMemory(long bytes, long stalledMs) {
+        if (!unsent.extendTimeout(stalledMs)) {
+            shutdown.closeForMemory(bytes);
+        }
     }
 
     @Override

@@ -57,7 +57,7 @@ final class ConnectionMonitor {
         for (long excess = resources.responses().excessBytes(); excess > 0 && holders.hasNext(); ) {
             var holder = holders.next();
             var stalled = holder.connection();
-            stalled.work().offer(() -> stalled.closeForMemory(holder.bytes()));
+            stalled.work().offer(() -> stalled.closeForMemory(holder.bytes(), STALLED_MS_MAX));
             excess -= holder.bytes();
         }
     }

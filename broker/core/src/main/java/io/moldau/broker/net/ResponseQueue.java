@@ -87,6 +87,16 @@ final class ResponseQueue {
         return readStartNanos != 0 && readStartNanos - nanos <= 0;
     }
 
+    /// See [SendWindow#extendTimeout].
+    boolean extendTimeout(long timeoutMs) {
+        boolean isExtended =
+                memory.isStalledSince(System.nanoTime()) && window.extendTimeout(timeoutMs);
+        if (isExtended) {
+            memory.setBlocked(true);
+        }
+        return isExtended;
+    }
+
     /// Takes ownership of the response. It is sent after the next [#flush()].
     void add(EncodedResponse response) {
         checkThread();

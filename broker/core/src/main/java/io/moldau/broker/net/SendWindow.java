@@ -22,6 +22,7 @@ final class SendWindow {
 
     private final Channel channel;
     private int bytes = INITIAL_BYTES;
+    private int extensionsLeft;
 
     SendWindow(Channel channel) {
         this.channel = channel;
@@ -39,6 +40,21 @@ final class SendWindow {
         if (next != bytes && channel instanceof EpollSocketChannel socket && socket.isActive()) {
             socket.config().setTcpNotSentLowAt(next);
         }
+        // The socket still holds the larger window's bytes when the next write begins.
+        extensionsLeft = Math.max(bytes, next) / INITIAL_BYTES - 1;
         bytes = next;
+    }
+
+    /// Returns true if a write that has taken `timeoutMs` gets that time again. A client that still
+    /// receives bytes has it once for each initial window that fits into its own.
+    boolean extendTimeout(long timeoutMs) {
+        if (extensionsLeft > 0
+                && channel instanceof EpollSocketChannel socket
+                && socket.isActive()
+                && socket.tcpInfo().lastDataSent() < timeoutMs) {
+            extensionsLeft--;
+            return true;
+        }
+        return false;
     }
 }
