@@ -15,8 +15,11 @@ import java.util.concurrent.TimeUnit;
 final class FlushExecutor implements DiskExecutor {
     private final ExecutorService threads;
 
-    FlushExecutor(String name, int threadCount) {
-        threads = DaemonThreads.pool(name, threadCount, 10); // An idle node needs none.
+    FlushExecutor(String name, int threadCount, ManagedDirectory.Priority priority) {
+        threads =
+                priority == ManagedDirectory.Priority.LOW
+                        ? DaemonThreads.transferPool(name, threadCount, 10)
+                        : DaemonThreads.pool(name, threadCount, 10); // An idle node needs none.
     }
 
     @Override

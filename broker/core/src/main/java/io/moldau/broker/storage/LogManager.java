@@ -90,8 +90,9 @@ public final class LogManager implements LogProvider, AutoCloseable {
         this(
                 directories,
                 assigned,
-                (directory, name, threads) ->
-                        new FlushExecutor(name + "-" + directory.root().getFileName(), threads));
+                (directory, name, threads, priority) ->
+                        new FlushExecutor(
+                                name + "-" + directory.root().getFileName(), threads, priority));
     }
 
     /// @param executorFactory creates the executor for a directory's blocking operations
@@ -99,7 +100,7 @@ public final class LogManager implements LogProvider, AutoCloseable {
             List<DataDir> directories,
             AssignedReplicas assigned,
             Function<DataDir, DiskExecutor> executorFactory) {
-        this(directories, assigned, (directory, _, _) -> executorFactory.apply(directory));
+        this(directories, assigned, (directory, _, _, _) -> executorFactory.apply(directory));
     }
 
     private LogManager(

@@ -39,10 +39,16 @@ final class ManagedDirectory {
 
     private static final int POOL_THREADS = 8;
 
+    /// The share of a contended core that the threads of a pool get.
+    enum Priority {
+        NORMAL,
+        LOW
+    }
+
     /// Creates one of the thread pools of a directory.
     @FunctionalInterface
     interface ExecutorFactory {
-        DiskExecutor create(DataDir directory, String name, int threads);
+        DiskExecutor create(DataDir directory, String name, int threads, Priority priority);
     }
 
     final DataDir dir;
@@ -52,6 +58,8 @@ final class ManagedDirectory {
     private final DiskExecutor syncer;
 
     private final DiskExecutor journalWriter;
+
+    private final DiskExecutor creator;
 
     private final Map<Shard, JournalBatcher> journalBatchers = new ConcurrentHashMap<>();
     final DiskExecutor prefetcher;
@@ -72,17 +80,18 @@ final class ManagedDirectory {
 
     ManagedDirectory(DataDir dir, ExecutorFactory executors) {
         this.dir = dir;
-        this.flusher = executors.create(dir, "flush", POOL_THREADS);
-        this.prefetcher = executors.create(dir, "prefetch", POOL_THREADS);
-        this.syncer = executors.create(dir, "sync", POOL_THREADS);
-        this.journalWriter = executors.create(dir, "journal", 1);
+        this.flusher = executors.create(dir, "flush", POOL_THREADS, Priority.NORMAL);
+        this.prefetcher = executors.create(dir, "prefetch", POOL_THREADS, Priority.NORMAL);
+        this.syncer = executors.create(dir, "sync", POOL_THREADS, Priority.NORMAL);
+        this.journalWriter = executors.create(dir, "journal", 1, Priority.NORMAL);
+        this.creator = executors.create(dir, "create", 1, Priority.LOW);
         this.openExecutor = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_OPENS_MAX);
         this.searchExecutor = new ConcurrencyLimitedExecutor(prefetcher, CONCURRENT_SEARCHES_MAX);
         var truncations = new ConcurrencyLimitedExecutor(flusher, CONCURRENT_TRUNCATIONS_MAX);
         this.truncateExecutor = task -> truncations.execute(() -> runAwaited(0, task));
         this.createExecutor =
                 new BurstDelayingExecutor(
-                        new ConcurrencyLimitedExecutor(flusher, 1),
+                        new ConcurrencyLimitedExecutor(creator, 1),
                         flusher.timer(BurstDelayingExecutor.INTERVAL_MS));
         this.logStartCheckpoint =
                 new CoalescedWrite(
@@ -151,7 +160,7 @@ final class ManagedDirectory {
         if (logs != null) {
             logs.setBackgroundExecutor(Runnable::run); // Closing the directory blocks anyway.
         }
-        Stream.of(prefetcher, journalWriter, syncer, flusher).forEach(DiskExecutor::close);
+        Stream.of(creator, prefetcher, journalWriter, syncer, flusher).forEach(DiskExecutor::close);
     }
 
     /// @throws UncheckedIOException if the directory is offline
