@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// directory has a name that the next start deletes. Not thread-safe.
 @NullMarked
 public final class SavedRecordsWriter implements AutoCloseable {
-    /// The files have no index, so each page of an export reads the headers from a file's start.
+    /// The files have no index, so the search for an offset reads the headers from a file's start.
     private static final int FILE_BYTES = 32 << 20;
 
     private final LogContext context;

@@ -11,24 +11,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 
 /// Reads the records of a [StrayLog] from its segment files, without changing them.
 public final class StrayRecords {
     private final List<Path> segments;
     private final long fromOffset;
 
-    /// By producer id and the offset of each transaction marker in the first `markerSegments`:
+    /// The batch that is being visited, or at which the read has ended.
+    private Place place = Place.FIRST;
+
+    /// By producer id and the offset of each transaction marker between [#place] and [#markersEnd]:
     /// whether it commits.
     private final Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
 
-    private int markerSegments;
+    private Place markersEnd = place;
+
+    /// The start of a batch.
+    ///
+    /// @param segment an index of [#segments]
+    private record Place(int segment, int position, long baseOffset) {
+        static final Place FIRST = new Place(0, 0, -1);
+
+        boolean isAfter(Place other) {
+            return segment == other.segment ? position > other.position : segment > other.segment;
+        }
+    }
+
+    /// Remembers where a read has ended, so that the next one need not search its segment from the
+    /// start. Thread-safe; concurrent reads of different logs only replace each other's place.
+    public static final class Bookmark {
+        private record Mark(Path segment, int position, long baseOffset) {}
+
+        private volatile @Nullable Mark mark;
+    }
 
     /// The outcome of a record's transaction, as far as the directory has it.
     public enum Outcome {
@@ -98,15 +122,23 @@ public final class StrayRecords {
     /// @return the segments that were read only up to a corrupt or incomplete batch
     public static List<Path> read(Path directory, long fromOffset, Visitor visitor)
             throws IOException {
+        return read(directory, fromOffset, new Bookmark(), visitor);
+    }
+
+    /// Like [#read(Path, long, Visitor)], for one of several pages.
+    public static List<Path> read(
+            Path directory, long fromOffset, Bookmark bookmark, Visitor visitor)
+            throws IOException {
         long startOffset = StrayStartFile.read(Disk.system(), directory);
         long from = Math.max(fromOffset, startOffset);
-        return readBatches(
-                directory,
-                from,
+        var reader = new StrayRecords(directory, from);
+        reader.continueAt(bookmark.mark);
+        return reader.visitBatches(
                 DroppedOffsets.read(Disk.system(), directory),
                 (batch, outcome) -> {
                     for (var record : batch) {
                         if (record.offset() >= from && !visitor.visit(record, outcome)) {
+                            bookmark.mark = reader.mark();
                             return false;
                         }
                     }
@@ -114,15 +146,36 @@ public final class StrayRecords {
                 });
     }
 
+    private Bookmark.Mark mark() {
+        return new Bookmark.Mark(
+                segments.get(place.segment()), place.position(), place.baseOffset());
+    }
+
+    private void continueAt(Bookmark.@Nullable Mark mark) {
+        if (mark != null
+                && mark.baseOffset() <= fromOffset
+                && segments.indexOf(mark.segment()) == 0) {
+            place = new Place(0, mark.position(), mark.baseOffset());
+        }
+    }
+
     /// Like [#read], for the batches other than markers. The first one may have earlier or deleted
     /// records.
     public static List<Path> readBatches(
             Path directory, long fromOffset, DroppedOffsets dropped, BatchVisitor visitor)
             throws IOException {
-        var reader = new StrayRecords(directory, fromOffset);
+        return new StrayRecords(directory, fromOffset).visitBatches(dropped, visitor);
+    }
+
+    private List<Path> visitBatches(DroppedOffsets dropped, BatchVisitor visitor)
+            throws IOException {
         try {
-            return reader.scan(
-                    batch -> dropped.contains(batch.baseOffset()) || reader.visit(batch, visitor));
+            return scan(
+                    place,
+                    (at, batch) -> {
+                        place = at;
+                        return dropped.contains(batch.baseOffset()) || visit(batch, visitor);
+                    });
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
@@ -161,10 +214,12 @@ public final class StrayRecords {
         long[] end = {bases.getMax()};
         try {
             new StrayRecords(directory, bases.getMax())
-                    .scan(batch -> {
-                        end[0] = batch.nextOffset();
-                        return true;
-                    });
+                    .scan(
+                            Place.FIRST,
+                            (_, batch) -> {
+                                end[0] = batch.nextOffset();
+                                return true;
+                            });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -178,23 +233,23 @@ public final class StrayRecords {
     }
 
     /// @param action returns false to end the scan
-    private List<Path> scan(Predicate<RecordBatch> action) throws IOException {
-        return scan(segments, action);
-    }
-
-    private List<Path> scan(List<Path> files, Predicate<RecordBatch> action) throws IOException {
+    private List<Path> scan(Place start, BiPredicate<Place, RecordBatch> action)
+            throws IOException {
         var corrupt = new ArrayList<Path>();
-        for (var segment : files) {
+        for (int index = start.segment(); index < segments.size(); index++) {
+            var segment = segments.get(index);
             var records = FileRecords.open(segment.toFile(), false);
             try (var channel = records.channel()) { // FileRecords.close would truncate the file.
-                long bytes = 0;
-                for (var batch : records.batches()) {
-                    if (batch.lastOffset() >= fromOffset && !action.test(batch)) {
+                int position = index == start.segment() ? start.position() : 0;
+                for (var batch : records.batchesFrom(position)) {
+                    if (batch.lastOffset() >= fromOffset
+                            && !action.test(
+                                    new Place(index, position, batch.baseOffset()), batch)) {
                         return corrupt;
                     }
-                    bytes += batch.sizeInBytes();
+                    position += batch.sizeInBytes();
                 }
-                if (bytes != channel.size()) {
+                if (position != channel.size()) {
                     corrupt.add(segment);
                 }
             } catch (CorruptRecordException _) {
@@ -209,9 +264,9 @@ public final class StrayRecords {
             return Outcome.NO_TRANSACTION;
         }
         var ofProducer = markers.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>());
-        while (ofProducer.ceilingEntry(batch.lastOffset()) == null
-                && markerSegments < segments.size()) {
-            readMarkers();
+        BooleanSupplier isKnown = () -> ofProducer.ceilingKey(batch.lastOffset()) != null;
+        if (!isKnown.getAsBoolean()) {
+            readMarkersUntil(isKnown);
         }
         var marker = ofProducer.ceilingEntry(batch.lastOffset());
         if (marker == null) {
@@ -220,13 +275,13 @@ public final class StrayRecords {
         return marker.getValue() ? Outcome.COMMITTED : Outcome.ABORTED;
     }
 
-    /// Reads those of the next segment, so that a page does not cost a scan of the whole log.
-    private void readMarkers() {
-        var segment = segments.get(markerSegments++);
+    /// Reads no further, so that a page does not cost a scan of the whole log.
+    private void readMarkersUntil(BooleanSupplier isFound) {
         try {
             scan(
-                    List.of(segment),
-                    batch -> {
+                    markersEnd.isAfter(place) ? markersEnd : place,
+                    (at, batch) -> {
+                        markersEnd = at;
                         if (batch.isControlBatch()) {
                             batch.ensureValid();
                             for (var marker : batch) {
@@ -237,7 +292,7 @@ public final class StrayRecords {
                                                         == ControlRecordType.COMMIT);
                             }
                         }
-                        return true;
+                        return !isFound.getAsBoolean();
                     });
         } catch (IOException e) {
             throw new UncheckedIOException(e);

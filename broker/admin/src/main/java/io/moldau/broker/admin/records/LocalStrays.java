@@ -33,8 +33,17 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the [TruncatedRecords] and [SavedRecords] of this node for the admin API. Thread-safe.
 @NullMarked
-public record LocalStrays(ReplicaManager replicas, Clock clock) {
+public final class LocalStrays {
     private static final int PAGE_BYTES = 512 << 10;
+
+    private final ReplicaManager replicas;
+    private final Clock clock;
+    private final StrayRecords.Bookmark bookmark = new StrayRecords.Bookmark();
+
+    public LocalStrays(ReplicaManager replicas, Clock clock) {
+        this.replicas = replicas;
+        this.clock = clock;
+    }
 
     public StraysReport list(String topic) {
         return new StraysReport(
@@ -130,12 +139,12 @@ public record LocalStrays(ReplicaManager replicas, Clock clock) {
         return directory.getFileName().toString();
     }
 
-    private static StrayRecordsReport read(
+    private StrayRecordsReport read(
             Path directory, int partition, long first, StrayRecordsRequest request) {
         var page = new PageBuilder(request.topic(), partition);
         long from = Math.max(first, Objects.requireNonNullElse(request.offset(), 0L));
         try {
-            var corrupt = StrayRecords.read(directory, from, page);
+            var corrupt = StrayRecords.read(directory, from, bookmark, page);
             return new StrayRecordsReport(
                     new StrayRecordPage(page.lines, page.nextOffset, !corrupt.isEmpty()));
         } catch (IOException e) {
