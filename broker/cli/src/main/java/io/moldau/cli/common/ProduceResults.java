@@ -6,6 +6,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.jspecify.annotations.NullMarked;
@@ -86,6 +88,12 @@ public final class ProduceResults {
     }
 
     private static String messageOf(Exception failure) {
-        return String.valueOf(CliErrors.toCliException(failure).getMessage());
+        // A broker gives a producer id only to a user that may write some topic.
+        var cause =
+                CliErrors.unwrap(failure) instanceof ClusterAuthorizationException
+                        ? new AuthorizationException(
+                                "You are not authorized for Write on the topic.")
+                        : failure;
+        return String.valueOf(CliErrors.toCliException(cause).getMessage());
     }
 }

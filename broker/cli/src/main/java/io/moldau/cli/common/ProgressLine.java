@@ -49,6 +49,7 @@ public final class ProgressLine {
     public void clear() {
         if (session.terminal() && !shown.isEmpty()) {
             session.rawOut().print(ERASE_LINE);
+            session.rawOut().flush(); // A notice on standard error may follow.
         }
         shown = "";
     }

@@ -19,6 +19,7 @@ import io.moldau.cli.common.MoldauCommand;
 import io.moldau.cli.common.ProduceResults;
 import io.moldau.cli.common.ProducerLeaderWatch;
 import io.moldau.cli.common.ProgressLine;
+import io.moldau.cli.common.SignalNotice;
 import io.moldau.cli.endpoint.ListenerRegistry;
 import io.moldau.cli.text.Words;
 import java.io.IOException;
@@ -162,6 +163,7 @@ public final class ProduceCommand extends MoldauCommand {
     private InputRecord.Encoders encoders;
     private byte @Nullable [] commonKey;
     private Header[] commonHeaders;
+    private final ProduceResults results = new ProduceResults();
     private int partitionCount;
     private int requestBytesMax;
 
@@ -286,7 +288,8 @@ public final class ProduceCommand extends MoldauCommand {
             long total = source.isRepeatable() ? check(producer, properties) : -1;
             try (var in = source.open();
                     var leaders =
-                            new ProducerLeaderWatch(session(), producer::partitions, partition)) {
+                            new ProducerLeaderWatch(session(), producer::partitions, partition);
+                    var _ = new SignalNotice(session(), this::describeInterruption)) {
                 send(
                         producer,
                         leaders,
@@ -296,6 +299,11 @@ public final class ProduceCommand extends MoldauCommand {
             }
         }
         return ExitStatus.OK;
+    }
+
+    private String describeInterruption() {
+        return "moldau: Stopped before the end of the input, with %s acknowledged. Those that were on their way may be stored too, so sending the input again repeats records."
+                .formatted(Words.count(results.acknowledged(), "record"));
     }
 
     /// On a standby, the producer would wait for a topic that is never created.
@@ -425,7 +433,6 @@ public final class ProduceCommand extends MoldauCommand {
             long total,
             LargeRecordCheck largeRecords)
             throws IOException {
-        var results = new ProduceResults();
         var progress = new ProgressLine(session());
         IntSupplier partitions = () -> producer.partitions().size();
         long skipped = 0;

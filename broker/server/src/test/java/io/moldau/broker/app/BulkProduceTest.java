@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.moldau.cli.CommandResult;
+import io.moldau.cli.Main;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -99,5 +100,36 @@ class BulkProduceTest {
         run("produce wide -p 0", INPUT);
 
         assertThat(largestBatch("wide")).isLessThanOrEqualTo((1 << 20) / 8);
+    }
+
+    @Test
+    void saysWhatMayBeStoredAfterASignal(@TempDir Path output) throws Exception {
+        run("topics create typed --partitions 1", "");
+        var errors = output.resolve("errors");
+        var process =
+                new ProcessBuilder(
+                                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                System.getProperty("java.class.path"),
+                                Main.class.getName(),
+                                "produce",
+                                "typed",
+                                "-b",
+                                InProcessNodes.address(nodes.node(1)))
+                        .redirectError(errors.toFile())
+                        .start();
+        try (var input = process.outputWriter(UTF_8)) {
+            input.write("first line\n");
+            input.flush();
+            assertThat(run("consume typed -c 1", "")).isEqualTo("first line\n");
+
+            process.toHandle().destroy();
+
+            assertThat(process.waitFor()).isEqualTo(143);
+        } finally {
+            process.destroyForcibly();
+        }
+        assertThat(errors).content().contains("Stopped before the end of the input", "repeats");
     }
 }
