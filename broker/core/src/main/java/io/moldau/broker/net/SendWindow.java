@@ -2,6 +2,7 @@ package io.moldau.broker.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.epoll.EpollTcpInfo;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -51,10 +52,16 @@ final class SendWindow {
         if (extensionsLeft > 0
                 && channel instanceof EpollSocketChannel socket
                 && socket.isActive()
-                && socket.tcpInfo().lastDataSent() < timeoutMs) {
+                && hasReceivedWithin(socket.tcpInfo(), timeoutMs)) {
             extensionsLeft--;
             return true;
         }
         return false;
+    }
+
+    /// Bytes are also sent again to a client that has vanished, and one that does not read still
+    /// acknowledges probes.
+    private static boolean hasReceivedWithin(EpollTcpInfo info, long ms) {
+        return info.lastDataSent() < ms && info.lastAckRecv() < ms;
     }
 }
