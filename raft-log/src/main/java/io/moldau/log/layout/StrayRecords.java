@@ -294,6 +294,9 @@ public final class StrayRecords {
                         }
                         return !isFound.getAsBoolean();
                     });
+            if (!isFound.getAsBoolean()) {
+                markersEnd = new Place(segments.size(), 0, -1);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
