@@ -18,6 +18,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -103,7 +104,15 @@ public final class BulkProducer implements AutoCloseable {
     }
 
     public void send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        var _ = producer.send(record, callback);
+        try {
+            var _ = producer.send(record, callback);
+        } catch (KafkaException failure) {
+            // For a moment after a denied producer id, the producer throws instead of calling back.
+            if (!(failure.getCause() instanceof ClusterAuthorizationException)) {
+                throw failure;
+            }
+            callback.onCompletion(null, failure);
+        }
         if (!isBatchSizeFinal
                 && (periodBytes += DeadlineProducer.sizeOf(record)) >= PERIOD_BYTES_MIN) {
             endPeriod();

@@ -130,6 +130,6 @@ class BulkProduceTest {
         } finally {
             process.destroyForcibly();
         }
-        assertThat(errors).content().contains("Stopped before the end of the input", "repeats");
+        assertThat(errors).content().contains("Interrupted, with ", "repeats");
     }
 }
