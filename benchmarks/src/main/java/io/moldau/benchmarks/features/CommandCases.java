@@ -62,7 +62,8 @@ final class CommandCases {
         private void run(Trial trial) throws Exception {
             var fixture = trial.fixture();
             var cluster = Population.of(trial, BrokerType.MOLDAU, kinds).cluster();
-            Files.writeString(fixture.file("event.avsc"), Population.schema(trial.size() - 1));
+            Files.writeString(
+                    fixture.file("event.avsc"), Population.schema(10 * USUAL + trial.size()));
             Files.writeString(fixture.file("password"), "secret");
             var command = fixture.command(cluster, words(line, trial, " "));
             requireText(trial.time(command, status), expand(expected, trial, " "));
@@ -90,7 +91,9 @@ final class CommandCases {
                         .beside(TOPIC_TOOL, "--create --topic new-SIZE --partitions 6"),
                 line(topics, "topics alter TOPIC -c retention.ms=20d", "TOPIC").alone(),
                 line(topics, "topics explain TOPIC", "").alone(),
-                line(groups, "topics empty " + Population.topic(0), wide).alone(),
+                line(groups, "topics empty " + Population.topic(0), wide)
+                        .named("topics empty, a preview")
+                        .alone(),
                 line(topics, "configs describe topic TOPIC", "retention.ms")
                         .beside(CONFIG_TOOL, "--describe --topic TOPIC"),
                 line(groups, "groups list", "GROUP").beside(GROUP_TOOL, "--list --state"),
@@ -114,9 +117,9 @@ final class CommandCases {
                 line(groups, "top --once", wide).named("top").alone(),
                 line(topics, "cluster info", "").alone(),
                 line(topics, "nodes list", "leader").alone(),
-                line(topics, "balance plan", "").alone(),
-                line(topics, "partitions elect", "").alone(),
-                line(topics, "transactions list", "").alone(),
+                line(topics, "balance plan", "").named("balance plan, no moves").alone(),
+                line(topics, "partitions elect", "").named("partitions elect, no changes").alone(),
+                line(topics, "transactions list", "").named("transactions list, none").alone(),
                 line(List.of(USERS), "users list", Population.group(0))
                         .beside(CONFIG_TOOL, "--describe --entity-type users"),
                 line(List.of(USERS), "users add new-SIZE --password-file password", "new-SIZE")
@@ -130,7 +133,8 @@ final class CommandCases {
                                 "GROUP")
                         .alone(),
                 line(subjects, "schemas list", "TOPIC-value").alone(),
-                line(subjects, "schemas register TOPIC-value event.avsc", "TOPIC-value").alone(),
+                line(subjects, "schemas register new-SIZE-value event.avsc", "new-SIZE-value")
+                        .alone(),
                 line(List.of(TOPICS, SUBJECTS), "apply --export export-SIZE", "schemas").alone());
     }
 

@@ -3,6 +3,9 @@ package io.moldau.benchmarks.features;
 import io.moldau.benchmarks.compare.Clients;
 import io.moldau.benchmarks.compare.Cluster;
 import io.moldau.benchmarks.compare.RecordSender;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -55,5 +58,15 @@ record FilledTopic(String name, int records) {
     /// Fails unless a topic has as many records as this one.
     void expectCopy(Clients clients, String copy) {
         clients.expectRecords(copy, PARTITIONS, records);
+    }
+
+    /// Fails if the files in a directory are smaller than the trial's records.
+    static void expectFiles(Trial trial, Path directory) throws IOException {
+        try (var files = Files.walk(directory)) {
+            long bytes = files.mapToLong(file -> file.toFile().length()).sum();
+            if (bytes < trial.size() * 1_000_000L) {
+                throw new IOException("%s has only %s bytes".formatted(directory, bytes));
+            }
+        }
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.List;
 import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,6 +23,20 @@ final class Floors {
 
     static Peer emptyJvm() {
         return Peer.floor("empty JVM", trial -> trial.time(trial.fixture().java("-version")));
+    }
+
+    /// Returns a kcat that reads a topic to its end. By default, it would pause for a second
+    /// whenever its queue is full, and wait half a second for the end.
+    static ProcessBuilder kcatReader(String bootstrap, String topic) {
+        var command = new ProcessBuilder("kcat", "-C", "-e", "-q", "-b", bootstrap, "-t", topic);
+        for (var setting :
+                List.of(
+                        "queued.min.messages=10000000",
+                        "queued.max.messages.kbytes=1000000",
+                        "fetch.wait.max.ms=10")) {
+            command.command().addAll(List.of("-X", setting));
+        }
+        return command;
     }
 
     /// Writes one file and syncs it.

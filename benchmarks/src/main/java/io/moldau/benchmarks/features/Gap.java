@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /// How a case compares with its peer, and with itself at a tenth of the size.
 ///
-/// @param latest the timings after a change, and those before it for the sizes that have none
+/// @param latest the timings after a change, or those before it if it has no later run
 /// @param peer the latest timings of the peer
 @NullMarked
 record Gap(
@@ -41,6 +41,7 @@ record Gap(
         for (var label : Label.values()) {
             var run = result.runs().get(label);
             if (run != null) {
+                gap.latest.clear();
                 gap.latest.putAll(run.moldau());
                 gap.peer.putAll(run.peer());
                 if (label == Label.BEFORE) {
@@ -51,15 +52,19 @@ record Gap(
         return gap;
     }
 
-    /// Returns Moldau's time divided by the peer's, at the largest size that both have.
+    /// Returns Moldau's time divided by the peer's at the largest size, or NaN unless both have
+    /// completed it.
     double ratio() {
-        double ratio = Double.NaN;
-        for (var scale : Scale.values()) {
-            if (latest.containsKey(scale) && peer.containsKey(scale)) {
-                ratio = latest.get(scale).seconds() / peer.get(scale).seconds();
-            }
-        }
-        return ratio;
+        var own = latest.get(Scale.TENFOLD);
+        var other = peer.get(Scale.TENFOLD);
+        return own == null || other == null || own.isCutOff() || other.isCutOff()
+                ? Double.NaN
+                : own.seconds() / other.seconds();
+    }
+
+    boolean isGrowthKnown() {
+        var tenfold = latest.get(Scale.TENFOLD);
+        return latest.containsKey(Scale.USUAL) && tenfold != null && !tenfold.isCutOff();
     }
 
     boolean timeOutgrowsWork() {

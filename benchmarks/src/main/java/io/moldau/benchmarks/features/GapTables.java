@@ -84,7 +84,10 @@ final class GapTables {
                 subject.name(),
                 String.format(Locale.ROOT, "%,d %s", subject.usualSize(), subject.unit()),
                 gap.before().equals(gap.latest()) ? "" : series(gap.before()),
-                series(gap.latest()) + growthNote(gap.timeOutgrowsWork()),
+                series(gap.latest())
+                        + (gap.isGrowthKnown()
+                                ? growthNote(gap.timeOutgrowsWork())
+                                : " (growth unknown)"),
                 (largest == null || largest.isCutOff() ? "" : Markdown.rough(largest.memoryMib()))
                         + growthNote(gap.memoryOutgrowsWork()),
                 (subject.peer().isFloor() ? "floor: " : "") + subject.peer().name(),

@@ -4,6 +4,7 @@ import static io.moldau.benchmarks.features.FilledTopic.DISK;
 import static io.moldau.benchmarks.features.FilledTopic.caseOf;
 
 import io.moldau.benchmarks.compare.BrokerType;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +30,7 @@ final class ImportCases {
             var from = kafka.fileOf(1, "data").toString();
             var target = fixture.file(topic.name()).toString();
             trial.time(fixture.command("import", "--copy", "--from", from, "--data", target));
+            FilledTopic.expectFiles(trial, Path.of(target));
         }
     }
 

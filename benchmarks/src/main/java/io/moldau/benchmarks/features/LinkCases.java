@@ -1,6 +1,5 @@
 package io.moldau.benchmarks.features;
 
-import static io.moldau.benchmarks.features.FilledTopic.DISK;
 import static io.moldau.benchmarks.features.FilledTopic.caseOf;
 
 import io.moldau.benchmarks.compare.BrokerType;
@@ -45,8 +44,8 @@ final class LinkCases {
                 caseOf(
                         "link create, status --wait",
                         LinkCases::copy,
-                        Peer.tool("MirrorMaker 2", LinkCases::mirror)),
-                caseOf("link verify", LinkCases::verify, DISK));
+                        Peer.tool("MirrorMaker 2 with its start", LinkCases::mirror)),
+                caseOf("link verify", LinkCases::verify, Floors.emptyJvm()));
     }
 
     private static Cluster target(Trial trial) throws Exception {

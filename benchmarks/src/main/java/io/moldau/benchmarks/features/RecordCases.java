@@ -43,7 +43,10 @@ final class RecordCases {
                 "records",
                 List.of(
                         of("produce", trial -> produce(trial, Encoding.TEXT), writer),
-                        of("produce as Avro", trial -> produce(trial, Encoding.AVRO), writer),
+                        of(
+                                "produce as Avro",
+                                trial -> produce(trial, Encoding.AVRO),
+                                Peer.floor("kcat, as text", writer.action())),
                         of("consume", trial -> consume(trial, Encoding.TEXT), reader),
                         of(
                                 "consume as JSON",
@@ -52,7 +55,7 @@ final class RecordCases {
                         of(
                                 "consume from Avro",
                                 trial -> consume(trial, Encoding.AVRO, "--value-format", "avro"),
-                                reader)));
+                                Peer.floor("kcat, as text", reader.action()))));
     }
 
     private static Case of(String name, Trial.Action action, Peer peer) {
@@ -83,7 +86,8 @@ final class RecordCases {
     private static void consumeWithKcat(Trial trial, String... options) throws Exception {
         timeReader(
                 trial,
-                kcat(trial, "-C", "-t", filledTopic(trial, Encoding.TEXT), "-e", "-q"),
+                Floors.kcatReader(
+                        cluster(trial).bootstrapServers(), filledTopic(trial, Encoding.TEXT)),
                 options);
     }
 

@@ -112,6 +112,7 @@ final class ServiceCases {
 
     private static void produceAvro(Trial trial, boolean validates) throws Exception {
         var node = nodeOf(trial);
+        var _ = storedTopic(trial); // Warms the client and the node for both topics alike.
         var topic =
                 node.clients()
                         .createTopic(PARTITIONS, Map.of(VALIDATION, Boolean.toString(validates)));
@@ -133,9 +134,7 @@ final class ServiceCases {
     private static void readStored(Trial trial) throws Exception {
         var bootstrap = nodeOf(trial).cluster().bootstrapServers();
         trial.time(
-                new ProcessBuilder(
-                                "kcat", "-C", "-e", "-q", "-b", bootstrap, "-t", storedTopic(trial))
-                        .redirectOutput(Redirect.DISCARD));
+                Floors.kcatReader(bootstrap, storedTopic(trial)).redirectOutput(Redirect.DISCARD));
     }
 
     private static String storedTopic(Trial trial) throws Exception {

@@ -94,8 +94,10 @@ final class StandbyCases {
                 trial.time(
                         fixture.command(
                                 standby, "strays", "export", topic.name(), "--admin", admin));
+        // A fetch that was waiting at the pause may have copied the first batches.
+        long copied = fixture.clients(primary).recordCount(topic.partitions());
         try (var lines = Files.lines(output)) {
-            Measurement.expect("exported records", topic.records(), lines.count());
+            Measurement.expect("exported records", topic.records() - copied, lines.count());
         }
     }
 }

@@ -9,6 +9,7 @@ import io.moldau.benchmarks.compare.Cluster;
 import io.moldau.benchmarks.compare.Measurement;
 import io.moldau.benchmarks.compare.TieredBenchmark;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class StoreCases {
     static List<Case> cases() {
         return List.of(
                 caseOf("backup create", trial -> backUp(trial, trial::time), DISK),
-                caseOf("backup verify", StoreCases::verify, DISK),
+                caseOf("backup verify", StoreCases::verify, Floors.emptyJvm()),
                 caseOf("backup restore", StoreCases::restore, DISK),
                 caseOf(
                         "tiering: upload",
@@ -168,5 +169,6 @@ final class StoreCases {
         var name = upload(trial, BrokerType.MOLDAU, UNTIMED).name();
         var target = fixture.file(name).toString();
         trial.time(fixture.command("remote", "download", name, target, "--url", storeUrl(fixture)));
+        FilledTopic.expectFiles(trial, Path.of(target));
     }
 }

@@ -129,10 +129,15 @@ final class Trial {
             throws IOException, InterruptedException {
         var process = command.start();
         process.getOutputStream().close();
-        if (!process.waitFor(timeout)) {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly().waitFor();
-            return false;
+        try {
+            if (!process.waitFor(timeout)) {
+                return false;
+            }
+        } finally {
+            if (process.isAlive()) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly().onExit().join();
+            }
         }
         if (process.exitValue() != expectedStatus) {
             var errors = Files.readString(fixture.file("command.err")).strip();

@@ -51,7 +51,20 @@ class GapTest {
 
         assertThat(GapTables.markdown(List.of(Gap.of(LIST, store.read(suite).get("list")))))
                 .endsWith(
-                        "| list | 500 topics | - / 1 / 90 | - / 1 / 2 | 100 | tool | - / - / 4 | 0.5 |\n");
+                        "| list | 500 topics | - / 1 / 90 | - / - / 2 (growth unknown) | 100 | tool | - / - / 4 | 0.5 |\n");
+    }
+
+    @Test
+    void aTimingThatWasCutOffGivesNeitherRatioNorGrowth() {
+        var result = result(10, 60, 1);
+        result.update(Label.BEFORE, "a")
+                .moldau()
+                .put(Scale.TENFOLD, new Timing(60, 0, /* isCutOff= */ true));
+
+        var gap = Gap.of(LIST, result);
+
+        assertThat(gap.ratio()).isNaN();
+        assertThat(gap.isGrowthKnown()).isFalse();
     }
 
     @Test
