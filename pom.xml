@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.moldau</groupId>
   <artifactId>moldau</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>Moldau</name>
   <description>A Kafka-compatible message broker that coordinates itself</description>

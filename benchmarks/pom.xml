@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>moldau</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>benchmarks</artifactId>
   <description>The end-to-end comparison with Apache Kafka, JMH benchmarks of the log and the metadata quorum, and consumer group load generators. Not part of the executable</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>moldau</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>raft-log</artifactId>
   <description>The log of one partition, in the file format of Apache Kafka</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>broker</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>broker-admin</artifactId>
   <description>The HTTP server, the handlers of the admin API and the console</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>broker</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>broker-backup</artifactId>
   <description>Backups in the object store, and restores from them</description>

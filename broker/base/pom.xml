@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>broker</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>broker-base</artifactId>
   <description>What the parts of a node share: settings, shard threads and logging</description>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>broker</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>broker-common</artifactId>
   <description>What a node and the commands both use: text, ACL evaluation, config providers and a client for single requests</description>

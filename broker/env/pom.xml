@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>moldau</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>broker-env</artifactId>

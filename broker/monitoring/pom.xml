@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.moldau</groupId>
     <artifactId>broker</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
   <artifactId>broker-monitoring</artifactId>
   <description>Metrics, Kafka's MBeans, the readable __consumer_offsets and the audit log</description>

@@ -10,7 +10,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <moldau.version>0.5.0</moldau.version>
+    <moldau.version>0.6.0</moldau.version>
     <rounds>5</rounds>
   </properties>
 

@@ -10,7 +10,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <junit.version>5.14.4</junit.version>
-    <moldau.version>0.5.0</moldau.version>
+    <moldau.version>0.6.0</moldau.version>
   </properties>
 
   <dependencies>

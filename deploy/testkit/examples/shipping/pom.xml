@@ -10,7 +10,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <exec.mainClass>com.example.Shipping</exec.mainClass>
-    <moldau.version>0.5.0</moldau.version>
+    <moldau.version>0.6.0</moldau.version>
   </properties>
 
   <dependencies>

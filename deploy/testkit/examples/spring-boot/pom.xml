@@ -14,7 +14,7 @@
 
   <properties>
     <java.version>25</java.version>
-    <moldau.version>0.5.0</moldau.version>
+    <moldau.version>0.6.0</moldau.version>
   </properties>
 
   <dependencies>
