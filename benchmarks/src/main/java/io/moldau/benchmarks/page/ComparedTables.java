@@ -8,7 +8,12 @@ import org.jspecify.annotations.NullMarked;
 /// The rows of the sections that compare Moldau with Kafka.
 @NullMarked
 final class ComparedTables {
-    /// The load whose main figure the README's introduction quotes.
+    // The loads that the README quotes.
+    static final String PRODUCE = "Produce, which only Moldau syncs";
+    static final String CONSUME = "Consume";
+    static final String LATENCY = "Latency at 2,000 records/s";
+    static final String MEMORY = "Memory of a node under these loads";
+    static final String COLD_READ = "Consume from the disk";
     static final String LEADER_KILL = "SIGKILL of a partition leader";
 
     private static final String CPU_PER_GB = "Broker CPU, s per GB";
@@ -18,14 +23,13 @@ final class ComparedTables {
 
     static void headline(List<Output> outputs, SectionText text) {
         var output = outputs.getFirst();
-        produce(text.addLoad("Produce, which only Moldau syncs", output, "produce"));
+        produce(text.addLoad(PRODUCE, output, "produce"));
         text.addLoad("Produce with write.caching=true", output, "produce", "produce-unsynced")
                 .higher("Records/s", "records_per_s");
-        throughput(text.addLoad("Consume", output, "consume"));
-        latency(text.addLoad("Latency at 2,000 records/s", output, "latency-unbatched"));
+        throughput(text.addLoad(CONSUME, output, "consume"));
+        latency(text.addLoad(LATENCY, output, "latency-unbatched"));
         text.addLoad("Offset commits", output, "commits").higher("Commits/s", "commits_per_s");
-        text.addLoad("Memory of a node under these loads", output, "consume")
-                .lower("RSS, MiB", "rss_mib_per_node");
+        text.addLoad(MEMORY, output, "consume").lower("RSS, MiB", "rss_mib_per_node");
         text.add(conditions(output));
     }
 
@@ -66,7 +70,7 @@ final class ComparedTables {
         var output = outputs.getFirst();
         throughput(text.addLoad("Consume from one node", output, "consume"));
         throughput(text.addLoad("Consume batches of 1 KB", output, "consume-small"));
-        throughput(text.addLoad("Consume from the disk", output, "cold-read"));
+        throughput(text.addLoad(COLD_READ, output, "cold-read"));
         latency(text.addLoad("Latency on one node", output, "latency-unbatched"));
         commits(text.addLoad("Offset commits on one node", output, "commits"));
         commits(text.addLoad("Offset commits that both systems sync", output, "commits-synced"));

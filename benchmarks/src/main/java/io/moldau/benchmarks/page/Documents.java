@@ -10,16 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
-/// Writes the benchmark page, the README and its chart from stored results.
+/// Writes the benchmark page and the README from stored results.
 @NullMarked
 final class Documents {
     static final String PAGE = "docs/reference/benchmarks.md";
     static final String README = "README.md";
-    static final String CHART = "docs/images/comparison.svg";
 
     private Documents() {}
 
-    /// Writes nothing unless all three can be rendered.
+    /// Writes nothing unless both can be rendered.
     ///
     /// @param stored the results of all sections, in the order of the page
     /// @param smokeDirectory receives copies of the files if the results are from a smoke run
@@ -33,19 +32,15 @@ final class Documents {
             texts.add(entry.getKey().render(entry.getValue()));
             page = page.withBlock(entry.getKey().name(), texts.getLast().markdown());
         }
-        var figures = new ReadmeText(texts);
+        page = page.withBlock("losses", new Losses(texts).markdown());
         var readme =
                 read(checkout, README)
-                        .withText("failover", figures.failover())
-                        .withBlock("performance", figures.performance(CHART));
-        var chart = figures.chart().svg();
+                        .withBlock("performance", new ReadmeText(texts).performance());
 
         boolean isSmoke = texts.stream().anyMatch(text -> text.setup().smoke());
         var root = isSmoke ? smokeDirectory : checkout;
         return List.of(
-                save(root.resolve(PAGE), page.text()),
-                save(root.resolve(README), readme.text()),
-                save(root.resolve(CHART), chart));
+                save(root.resolve(PAGE), page.text()), save(root.resolve(README), readme.text()));
     }
 
     /// Replaces the stored headline, and writes the files from it and from the other sections.

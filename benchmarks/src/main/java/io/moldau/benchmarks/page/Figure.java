@@ -20,14 +20,6 @@ record Figure(String label, boolean higherIsBetter, Spread kafka, Spread moldau,
         return !ratio.isTie() && (ratio.median() < 1) == higherIsBetter;
     }
 
-    String kafkaMedian() {
-        return Markdown.number(kafka.median());
-    }
-
-    String moldauMedian() {
-        return Markdown.number(moldau.median());
-    }
-
     /// Returns the label, both systems and the ratio.
     List<String> cells() {
         return List.of(label, format(kafka), format(moldau), ratio.format());

@@ -12,12 +12,10 @@ record GeneratedPage(String path, String text) {
     private static final String END = "<!-- end generated -->";
 
     /// Replaces a part that consists of whole paragraphs.
-    GeneratedPage withBlock(String name, String content) throws IOException {
-        return withText(name, "\n\n" + content.stripTrailing() + "\n\n");
-    }
-
+    ///
     /// @throws IOException if the page lacks one of the part's comments
-    GeneratedPage withText(String name, String content) throws IOException {
+    GeneratedPage withBlock(String name, String paragraphs) throws IOException {
+        var content = "\n\n" + paragraphs.stripTrailing() + "\n\n";
         var start = START + name + " -->";
         int from = text.indexOf(start) + start.length();
         int to = text.indexOf(END, from);

@@ -14,7 +14,7 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/// The figures of both systems under one load. The first one is its main figure.
+/// The figures of both systems under one load.
 @NullMarked
 final class Load {
     private final String name;
@@ -23,7 +23,7 @@ final class Load {
     private final String moldauWorkload;
     private final List<Figure> figures = new ArrayList<>();
 
-    /// @param name must make sense outside its section, and fit into a panel of the [Chart]
+    /// @param name must make sense outside its section
     Load(String name, Output output, String kafkaWorkload, String moldauWorkload) {
         this.name = name;
         this.output = output;
@@ -62,10 +62,6 @@ final class Load {
 
     List<Figure> figures() {
         return figures;
-    }
-
-    Figure mainFigure() {
-        return figures.getFirst();
     }
 
     /// Returns a row for each figure. The first one names the systems that were not warm.

@@ -22,6 +22,11 @@ public final class Markdown {
         return number(value, 2);
     }
 
+    /// Like [#rough], but also rounds large numbers.
+    static String twoDigits(double value) {
+        return rough(BigDecimal.valueOf(value).round(new MathContext(2)).doubleValue());
+    }
+
     private static String number(double value, int digits) {
         return Math.abs(value) >= 100
                 ? String.format(Locale.ROOT, "%,.0f", value)

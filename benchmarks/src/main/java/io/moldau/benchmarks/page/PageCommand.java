@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         usageHelpWidth = 100,
         description = {
-            "Measures the sections of docs/reference/benchmarks.md that have no stored result of this build. Once all have a result of any build, writes that page, and the README's figures and chart.",
+            "Measures the sections of docs/reference/benchmarks.md that have no stored result of this build. Once all have a result of any build, writes that page and the README's figures.",
             "Pass --build as the first argument to rebuild Moldau first."
         })
 public final class PageCommand implements Callable<Integer> {

@@ -1,88 +1,59 @@
 package io.moldau.benchmarks.page;
 
 import io.moldau.benchmarks.compare.BrokerType;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/// The README's figures.
+/// The README's table of figures.
 ///
 /// @param sections all sections of the page, beginning with the headline
 @NullMarked
 record ReadmeText(List<SectionText> sections) {
-    private SectionText headline() {
-        return sections.getFirst();
-    }
+    /// @param figure the index among the figures of the load
+    private record Row(String title, String load, int figure) {}
 
-    Chart chart() {
-        return new Chart(systems(), headline().loads());
-    }
+    private static final List<Row> ROWS =
+            List.of(
+                    new Row("Produce, records of 1 KB per second", ComparedTables.PRODUCE, 0),
+                    new Row("Consume, MB/s", ComparedTables.CONSUME, 0),
+                    new Row("End-to-end p99 at 2,000 records/s, ms", ComparedTables.LATENCY, 1),
+                    new Row("Pause after a leader is killed, ms", ComparedTables.LEADER_KILL, 0),
+                    new Row("Memory of a node, MiB", ComparedTables.MEMORY, 0),
+                    new Row("CPU to read from one node's disk, s/GB", ComparedTables.COLD_READ, 1));
 
-    private String systems() {
-        var setup = headline().setup();
-        return "Moldau %s (commit %s) and Apache Kafka %s on the same %s cores"
-                .formatted(setup.version(), setup.commit(), setup.kafka(), setup.cores());
-    }
-
-    /// Returns the sentence of the introduction.
-    String failover() {
-        var gap =
-                sections.stream()
-                        .flatMap(section -> section.loads().stream())
-                        .filter(load -> load.name().equals(ComparedTables.LEADER_KILL))
-                        .findFirst()
-                        .orElseThrow()
-                        .mainFigure();
-        return "After a leader is killed, writes pause for %s ms; on Kafka, for %s ms."
-                .formatted(gap.moldauMedian(), gap.kafkaMedian());
-    }
-
-    /// @param chartPath relative to the README
-    String performance(String chartPath) {
-        return """
-        %s, with three nodes each and their default settings:
-
-        ![%s](%s)
-
-        %s%s\
-        """
-                .formatted(systems(), chart().altText(), chartPath, compiling(), losses());
-    }
-
-    private String compiling() {
-        var loads = headline().loads();
-        long count = loads.stream().filter(load -> load.isCompiling(BrokerType.KAFKA)).count();
-        return count == 0
-                ? ""
-                : "**Kafka's JVMs were still compiling under %s of these %s loads,** which can overstate Moldau's lead.\n\n"
-                        .formatted(count, loads.size());
-    }
-
-    private String losses() {
-        var items = new StringBuilder();
-        for (var section : sections) {
-            section.loads().stream()
-                    .filter(load -> load.figures().stream().anyMatch(Figure::isLoss))
-                    .forEach(load -> items.append(lossesOf(load, section.setup())));
+    String performance() {
+        var rows = new ArrayList<List<String>>();
+        var setup = sections.getFirst().setup();
+        rows.add(List.of("", "Kafka " + setup.kafka(), "Moldau", "Moldau is"));
+        boolean isCompiling = false;
+        for (var row : ROWS) {
+            var load = loadNamed(row.load());
+            var figure = load.figures().get(row.figure());
+            isCompiling |= load.isCompiling(BrokerType.KAFKA);
+            rows.add(
+                    List.of(
+                            row.title(),
+                            Markdown.twoDigits(figure.kafka().median()),
+                            Markdown.twoDigits(figure.moldau().median()),
+                            figure.isLoss()
+                                    ? "worse"
+                                    : figure.ratio().isTie() ? "equal" : "better"));
         }
-        return items.isEmpty()
-                ? "Apart from ties, Moldau was worse than Kafka in no figure of the benchmark page.\n"
-                : "Apart from ties, Moldau was worse than Kafka in these figures of the benchmark page:\n\n"
-                        + items;
+        return "%s\nBoth ran with their default settings, on three nodes unless noted, and shared %s cores with the clients.%s"
+                .formatted(
+                        Markdown.table(rows),
+                        setup.cores(),
+                        isCompiling
+                                ? " Kafka's JVMs were still compiling, which can overstate Moldau's lead."
+                                : "");
     }
 
-    private String lossesOf(Load load, Setup setup) {
-        var origin = setup.matches(headline().setup()) ? "" : ", at commit " + setup.commit();
-        return load.figures().stream()
-                .filter(Figure::isLoss)
-                .map(figure ->
-                        "%s: %s against Kafka's %s%s."
-                                .formatted(
-                                        figure.label(),
-                                        figure.moldauMedian(),
-                                        figure.kafkaMedian(),
-                                        figure.ratio().pairs() == 1 ? " in one run" : ""))
-                .collect(
-                        Collectors.joining(" ", "- **" + load.name() + "**" + origin + ". ", "\n"));
+    private Load loadNamed(String name) {
+        return sections.stream()
+                .flatMap(section -> section.loads().stream())
+                .filter(load -> load.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// section's commands reported in a smoke run. All values are 10 unless a test sets one.
 class DocumentsTest {
     private static final Path CHECKOUT = Path.of("..");
-    private static final List<String> FILES =
-            List.of(Documents.PAGE, Documents.README, Documents.CHART);
+    private static final List<String> FILES = List.of(Documents.PAGE, Documents.README);
     private static final Pattern GENERATED =
             Pattern.compile("(?s)<!-- generated: .*?<!-- end generated -->");
 
@@ -111,10 +109,11 @@ class DocumentsTest {
         write();
 
         for (var file : List.of(Documents.PAGE, Documents.README)) {
-            assertThat(text(file)).doesNotContain("STALE").contains("Moldau 1.2.3");
+            assertThat(text(file)).doesNotContain("STALE");
             assertThat(GENERATED.split(text(file), -1))
                     .isEqualTo(GENERATED.split(Files.readString(CHECKOUT.resolve(file)), -1));
         }
+        assertThat(text(Documents.PAGE)).contains("Moldau 1.2.3");
     }
 
     @Test
@@ -143,29 +142,23 @@ class DocumentsTest {
         write();
 
         assertThat(text(Documents.PAGE)).contains(") | Kafka 12% |", ") | Kafka 40%, Moldau 3% |");
-        assertThat(text(Documents.README)).contains("still compiling under 2 of these 6 loads");
+        assertThat(text(Documents.README)).contains("Kafka's JVMs were still compiling");
     }
 
     @Test
-    void theReadmeListsTheLossesButNoTies() throws IOException {
+    void thePageListsTheLossesButNoTies() throws IOException {
         values.put("share-groups moldau share-single records_per_s", 6.0);
         values.put("tls moldau produce broker_cpu_s_per_million_records", 10.2);
         values.put("one-node moldau commits commits_per_s", 20.0);
-        values.put("failover moldau failover ack_gap_ms", 3.0);
         values.put("headline moldau consume broker_cpu_s_per_gb", 12.0);
 
         write();
 
-        assertThat(text(Documents.README).lines().filter(line -> line.contains("against Kafka's")))
+        assertThat(text(Documents.PAGE).lines().filter(line -> line.contains("against Kafka's")))
                 .containsExactly(
                         "- **Consume**. Broker CPU, s per GB: 12 against Kafka's 10 in one run.",
                         "- **Share group, one record per fetch**. Records/s: 6 against Kafka's 10 in one run.");
-        assertThat(text(Documents.README))
-                .contains(
-                        "Offset commits (Commits/s): 10 and 10, a tie;",
-                        "writes pause for 3 ms; on Kafka, for 10 ms.");
         assertThat(text(Documents.PAGE)).contains("| 10 | 10.2 | tie: 1.02 (one run) |");
-        assertThat(text(Documents.CHART)).contains("Offset commits").doesNotContain("TLS");
     }
 
     @Test
@@ -181,7 +174,7 @@ class DocumentsTest {
                         "benchmarks/headline --warmup 900",
                         "Moldau 2.0.0 at commit def456",
                         "Moldau 1.2.3 at commit abc123");
-        assertThat(text(Documents.README)).contains("Moldau 2.0.0", "fetch**, at commit abc123.");
+        assertThat(text(Documents.PAGE)).contains("fetch**, at commit abc123.");
         assertThat(directory.read(Sections.HEADLINE)).contains(headline().entry());
     }
 
@@ -218,20 +211,18 @@ class DocumentsTest {
     }
 
     @Test
-    void barsAreProportionalToTheMedians() throws Exception {
-        values.put("headline moldau produce records_per_s", 20.0);
+    void theReadmeHasRoundedGainsTiesAndLosses() throws IOException {
+        values.put("headline moldau produce records_per_s", 33_412.0);
+        values.put("one-node moldau cold-read broker_cpu_s_per_gb", 15.26);
 
         write();
 
-        var bars =
-                DocumentBuilderFactory.newInstance()
-                        .newDocumentBuilder()
-                        .parse(copy.resolve(Documents.CHART).toFile())
-                        .getElementsByTagName("rect");
-        assertThat(bars.item(1).getAttributes().getNamedItem("width").getNodeValue())
-                .isEqualTo("115");
-        assertThat(bars.item(2).getAttributes().getNamedItem("width").getNodeValue())
-                .isEqualTo("230");
+        assertThat(text(Documents.README))
+                .contains(
+                        "per second | 10 | 33,000 | better |",
+                        "| Consume, MB/s | 10 | 10 | equal |",
+                        "s/GB | 10 | 15 | worse |")
+                .doesNotContain("still compiling");
     }
 
     @Test
@@ -270,7 +261,8 @@ class DocumentsTest {
     void aPartWithoutAnEndWritesNothing() throws IOException {
         edit(Documents.README, text -> text.replaceFirst("<!-- end generated -->", ""));
 
-        assertThatThrownBy(this::write).hasMessageContaining("README.md has no section failover");
+        assertThatThrownBy(this::write)
+                .hasMessageContaining("README.md has no section performance");
         assertThat(copy.resolve(Documents.PAGE))
                 .hasSameBinaryContentAs(CHECKOUT.resolve(Documents.PAGE));
     }
