@@ -408,7 +408,12 @@ public final class ClusterDiscovery {
         if (unreachable.values().stream().anyMatch(reason -> reason.contains("cluster.secret"))) {
             return "; give all nodes the same cluster.secret: a secured node that started alone admits no other until it is restarted with one";
         }
-        return unreachable.containsValue("connection refused")
+        boolean isRefusedElsewhere =
+                unreachable.entrySet().stream()
+                        .anyMatch(address ->
+                                address.getValue().equals("connection refused")
+                                        && !HostPort.isLoopback(address.getKey().host()));
+        return isRefusedElsewhere
                 ? "; a node that started alone may listen only on loopback: restart it with an address of its machine in cluster.listen"
                 : "";
     }

@@ -109,7 +109,20 @@ class ClusterDiscoveryTest {
         // then
         assertThat(a.initialMembership()).isEmpty();
         assertThat(b.initialMembership()).isEmpty();
-        assertThat(a.pendingReason()).contains("c:9094 (refused)").doesNotContain("b:9094");
+        assertThat(a.pendingReason())
+                .contains("c:9094 (connection refused)")
+                .doesNotContain("b:9094");
+    }
+
+    @Test
+    void advisesAnotherListenAddressOnlyForAnotherMachine() {
+        var local = simulation.start("127.0.0.1", "127.0.0.1,127.0.0.2");
+        var remote = simulation.start("a", "a,b");
+
+        simulation.runRounds(ROUNDS_TO_CONVERGE);
+
+        assertThat(local.pendingReason()).contains("127.0.0.2").doesNotContain("cluster.listen");
+        assertThat(remote.pendingReason()).contains("cluster.listen");
     }
 
     @Test

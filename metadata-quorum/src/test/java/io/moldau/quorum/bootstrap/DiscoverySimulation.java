@@ -76,7 +76,7 @@ final class DiscoverySimulation {
             }
             var other = nodesByAddress.get(address);
             if (other == null || !other.running) {
-                result = discovery.onNoResponse(address, "refused");
+                result = discovery.onNoResponse(address, "connection refused");
                 return;
             }
             other.discovery.onContacted(address);

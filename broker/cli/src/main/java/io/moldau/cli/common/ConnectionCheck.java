@@ -183,7 +183,7 @@ final class ConnectionCheck {
             return notTls(probe);
         }
         if (usesTls && (failure instanceof SSLException || isTls(probe.address()))) {
-            return "The TLS handshake with %s failed (%s): if the listener requires a client certificate, set ssl.keystore.location to one that it trusts."
+            return "The TLS handshake with %s failed (%s): if the listener requires a client certificate, set ssl.keystore.location to one that it trusts. A handshake also times out if the node or this machine is overloaded; then repeat the command."
                     .formatted(probe, failure.getMessage());
         }
         return "The server at %s did not respond to a Kafka request: it is not a listener for clients, it has reached a connection limit, or it refuses clients because a disk hangs or the cluster is starting or being restored, which its /readyz names."

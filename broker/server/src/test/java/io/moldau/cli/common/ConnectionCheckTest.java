@@ -138,6 +138,7 @@ class ConnectionCheckTest {
                 "MUTUAL | topics list | requires TLS",
                 "SSL | topics list -X security.protocol=ssl | is not trusted",
                 "MUTUAL | topics list TRUST | requires a client certificate",
+                "MUTUAL | topics list TRUST | times out if the node or this machine is overloaded",
                 "HIDDEN | topics list | check advertised.listeners",
                 "HTTP | topics list FILE | not a listener for clients"
             })
