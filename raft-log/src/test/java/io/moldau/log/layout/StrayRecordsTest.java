@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.apache.kafka.common.compress.Compression;
@@ -42,7 +43,7 @@ class StrayRecordsTest {
     }
 
     /// Returns the first records from an offset on.
-    private TreeMap<Long, Outcome> page(long from, int size) throws IOException {
+    private NavigableMap<Long, Outcome> page(long from, int size) throws IOException {
         var page = new TreeMap<Long, Outcome>();
         var corrupt =
                 StrayRecords.read(
