@@ -6,12 +6,9 @@ import io.moldau.cli.common.CliException;
 import io.moldau.cli.endpoint.Diagnostics;
 import io.moldau.cli.endpoint.DiagnosticsCommand;
 import io.moldau.cli.text.Table;
-import io.moldau.env.DaemonThreads;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -88,27 +85,17 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
         var strays = selection.copies();
         long records = 0;
         boolean isCorrupt = false;
-        // A page is printed while the node prepares the next one.
-        try (var printer = DaemonThreads.pool("export", 1, 1)) {
-            Future<Boolean> isOpen = CompletableFuture.completedFuture(true);
-            for (var stray : strays) {
-                for (Long offset = stray.firstOffset(); offset != null; ) {
-                    var page =
-                            diagnostics.strayRecords(
-                                    new StrayRecordsRequest(
-                                            topic, stray.node(), stray.name(), offset));
-                    if (!isOpen.get()) {
-                        return;
-                    }
-                    var lines = selection.unprinted(stray, page.lines());
-                    isOpen = printer.submit(() -> printLines(lines));
-                    records += lines.size();
-                    isCorrupt |= page.corrupt();
-                    offset = page.nextOffset();
-                }
-            }
-            if (!isOpen.get()) {
-                return;
+        for (var stray : strays) {
+            for (Long offset = stray.firstOffset();
+                    offset != null && !session().out().checkError(); ) {
+                var page =
+                        diagnostics.strayRecords(
+                                new StrayRecordsRequest(topic, stray.node(), stray.name(), offset));
+                var lines = selection.unprinted(stray, page.lines());
+                lines.forEach(session().out()::println);
+                records += lines.size();
+                isCorrupt |= page.corrupt();
+                offset = page.nextOffset();
             }
         }
         printNotice(strays.isEmpty() ? noCopies() : "Exported %s records.".formatted(records));
@@ -116,11 +103,5 @@ public final class ExportStraysCommand extends DiagnosticsCommand {
             throw CliException.failure(
                     "Some records were skipped after a corrupt batch. Try another copy with --node; --list shows them.");
         }
-    }
-
-    /// Returns false if the output has failed.
-    private boolean printLines(List<String> lines) {
-        lines.forEach(session().out()::println);
-        return !session().out().checkError();
     }
 }

@@ -104,22 +104,7 @@ public final class TextOutput extends PrintStream {
 
     @Override
     public void println(String line) {
-        var text = String.valueOf(line);
-        if (isPrintableAscii(text)) {
-            target.writeBytes((text + "\n").getBytes(StandardCharsets.UTF_8));
-        } else {
-            print(ControlCharacters.replace(text) + "\n");
-        }
-    }
-
-    private static boolean isPrintableAscii(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c < ' ' || c > '~') {
-                return false;
-            }
-        }
-        return true;
+        print(ControlCharacters.replace(String.valueOf(line)) + "\n");
     }
 
     @Override
