@@ -38,8 +38,8 @@ public final class StrayRecords {
     /// The start of a batch.
     ///
     /// @param segment an index of [#segments]
-    private record Place(int segment, int position, long baseOffset) {
-        static final Place FIRST = new Place(0, 0, -1);
+    private record Place(int segment, int position) {
+        static final Place FIRST = new Place(0, 0);
 
         boolean isAfter(Place other) {
             return segment == other.segment ? position > other.position : segment > other.segment;
@@ -138,7 +138,7 @@ public final class StrayRecords {
                 (batch, outcome) -> {
                     for (var record : batch) {
                         if (record.offset() >= from && !visitor.visit(record, outcome)) {
-                            bookmark.mark = reader.mark();
+                            bookmark.mark = reader.markAt(batch);
                             return false;
                         }
                     }
@@ -146,16 +146,16 @@ public final class StrayRecords {
                 });
     }
 
-    private Bookmark.Mark mark() {
+    private Bookmark.Mark markAt(RecordBatch batch) {
         return new Bookmark.Mark(
-                segments.get(place.segment()), place.position(), place.baseOffset());
+                segments.get(place.segment()), place.position(), batch.baseOffset());
     }
 
     private void continueAt(Bookmark.@Nullable Mark mark) {
         if (mark != null
                 && mark.baseOffset() <= fromOffset
                 && segments.indexOf(mark.segment()) == 0) {
-            place = new Place(0, mark.position(), mark.baseOffset());
+            place = new Place(0, mark.position());
         }
     }
 
@@ -243,8 +243,7 @@ public final class StrayRecords {
                 int position = index == start.segment() ? start.position() : 0;
                 for (var batch : records.batchesFrom(position)) {
                     if (batch.lastOffset() >= fromOffset
-                            && !action.test(
-                                    new Place(index, position, batch.baseOffset()), batch)) {
+                            && !action.test(new Place(index, position), batch)) {
                         return corrupt;
                     }
                     position += batch.sizeInBytes();
@@ -295,7 +294,7 @@ public final class StrayRecords {
                         return !isFound.getAsBoolean();
                     });
             if (!isFound.getAsBoolean()) {
-                markersEnd = new Place(segments.size(), 0, -1);
+                markersEnd = new Place(segments.size(), 0);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
