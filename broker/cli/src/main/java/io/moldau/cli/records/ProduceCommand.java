@@ -302,7 +302,7 @@ public final class ProduceCommand extends MoldauCommand {
     }
 
     private String describeInterruption() {
-        return "moldau: Interrupted, with %s acknowledged. Those that were on their way may be stored too, so sending the input again repeats records."
+        return "moldau: Interrupted, with %s acknowledged. Records in flight may be stored too, so sending the input again repeats records."
                 .formatted(Words.count(results.acknowledged(), "record"));
     }
 
