@@ -26,6 +26,26 @@
         <artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <configuration><excludedGroups>alone,${excludedGroups}</excludedGroups></configuration>
+          </execution>
+          <!-- Runs after the other tests, which would change what it counts. -->
+          <execution>
+            <id>alone</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <includes><include>**/RequestCostsTest.java</include></includes>
+              <groups>alone</groups>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -28,6 +28,9 @@ import org.junit.jupiter.api.io.TempDirFactory;
 /// - One processor runs all threads, and a woken thread does not preempt the one that woke it.
 /// - The compiler removes no allocation.
 /// - The files are in memory, so no thread waits for a disk.
+/// - No other test runs meanwhile. On a shared processor a request lasts so long that the nodes'
+///   timers expire during most requests, and count as their hand-overs.
+@Tag("alone")
 @Timeout(300)
 class RequestCostsTest {
     private static final Path MEMORY = Path.of("/dev/shm");
