@@ -106,13 +106,12 @@ class InterNodeSecurityUpgradeIT {
 
     @Test
     void unprotectedClusterUpgradesAndThenSecuresTheInterNodePort() throws Exception {
-        // given: the first node has no inter-broker settings; the released version ignored those of
-        // the other nodes
+        // given: the released version ignored the inter-broker settings
         authority = new TestCertificateAuthority(directory.resolve("certificates"));
         Files.writeString(directory.resolve("node.pem"), authority.issue());
         StoredCluster.unpackFiles(4, directory);
         for (int i = 0; i < NODES; i++) {
-            var file = configure(i, i == 0 ? "" : INTER_BROKER);
+            var file = configure(i, INTER_BROKER);
             var home = directory.resolve("node-" + (i + 1));
             cluster.add(
                     Launch.bare(
@@ -121,6 +120,10 @@ class InterNodeSecurityUpgradeIT {
                                     ports.get(i).plain(),
                                     Map.of())
                             .withArguments("--config", file.toString()));
+        }
+        assertStartIsRefused(1, "cluster.protection=optional");
+        for (int i = 0; i < NODES; i++) {
+            configure(i, INTER_BROKER + "cluster.protection=none");
         }
         cluster.start();
         var bootstrap = addresses(ports.stream().map(Ports::sasl));
@@ -139,7 +142,7 @@ class InterNodeSecurityUpgradeIT {
             // when / then
             for (int i = 0; i < NODES; i++) {
                 assertThat(cluster.node(i + 1).logText())
-                        .containsPattern("ERROR.*bootstrapped without protection");
+                        .contains("as cluster.protection=none allows");
                 assertThat(metrics(i)).contains("moldau_cluster_port_unprotected 1");
             }
             for (var mode : List.of("optional", "required")) {
@@ -199,12 +202,16 @@ class InterNodeSecurityUpgradeIT {
     }
 
     private void assertNoFallbackWithoutTheSettings() throws IOException {
-        var node = cluster.node(3);
-        node.kill();
+        cluster.node(3).kill();
         configure(2, "");
+        assertStartIsRefused(3, "protected at the last start");
+    }
+
+    private void assertStartIsRefused(int id, String message) {
+        var node = cluster.node(id);
         node.launch();
         await().atMost(RECOVERY_TIMEOUT).until(() -> !node.isAlive());
         assertThat(node.exitStatus()).isEqualTo(3);
-        assertThat(node.logText()).contains("protected at the last start");
+        assertThat(node.logText()).contains(message);
     }
 }

@@ -73,7 +73,9 @@ class RollingSecurityEnablementIT {
                 "ssl.keystore.location",
                 file.toString(),
                 "sasl.enabled.mechanisms",
-                "SCRAM-SHA-512");
+                "SCRAM-SHA-512",
+                "cluster.secret",
+                "0123456789abcdef0123456789abcdef");
     }
 
     @Test
@@ -108,7 +110,9 @@ class RollingSecurityEnablementIT {
                 // when
                 try (var view = new ClusterView(plaintextBootstrap)) {
                     nodes.rollingRestart(
-                            BOTH, secureSettings, () -> awaitRecovery(view, plaintextClients));
+                            BOTH,
+                            with(secureSettings, "cluster.secret.required", "false"),
+                            () -> awaitRecovery(view, plaintextClients));
                     view.finalizeUpgrade();
                     addUsers(view.admin());
                     secureClients.start();

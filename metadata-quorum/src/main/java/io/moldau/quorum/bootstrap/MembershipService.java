@@ -54,7 +54,6 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
 
     private volatile Function<Optional<HostPort>, DiscoveryResponse> discoveryResponder;
     private volatile @Nullable ClusterContext context;
-    private volatile @Nullable String newNodeRefusal;
     private volatile Consumer<ExpectedMember> expectedListener = _ -> {};
 
     /// The state that the service needs once the node's quorum replica is running.
@@ -85,11 +84,6 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
     /// Adds a listener for the member that the sender of a discovery request expects here.
     public void onExpectedMember(Consumer<ExpectedMember> listener) {
         expectedListener = expectedListener.andThen(listener);
-    }
-
-    /// Rejects the nodes that are not members yet, whenever this node is the leader.
-    public void refuseNewNodes(String reason) {
-        newNodeRefusal = reason;
     }
 
     /// Starts accepting join requests.
@@ -251,10 +245,6 @@ public final class MembershipService extends MembershipGrpc.MembershipImplBase {
         }
         cluster.beforeAdmission().run();
         var decision = NodeAdmission.decide(joiningNode, cluster.members(), reservations);
-        var refusal = newNodeRefusal;
-        if (refusal != null && !(decision instanceof NodeAdmission.Decision.AlreadyMember)) {
-            return now(rejected(refusal));
-        }
         if (request.getIsNew() && decision instanceof NodeAdmission.Decision.Admit(var peer)) {
             decision = NodeAdmission.decideForEmptyNode(peer, cluster.members());
         }

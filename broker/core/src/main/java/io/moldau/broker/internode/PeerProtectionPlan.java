@@ -88,11 +88,6 @@ public final class PeerProtectionPlan {
         return policy;
     }
 
-    /// Returns why the cluster admits no new node through a port that is open to its members.
-    public Optional<String> joinRefusal() {
-        return PeerProtectionPolicy.joinRefusal(inputs, policy);
-    }
-
     private boolean hasPeers() {
         try {
             return !StoredPeers.read(quorumDirectory()).members().isEmpty();
@@ -110,10 +105,9 @@ public final class PeerProtectionPlan {
 
     /// Whether the port is bound to loopback instead of the configured address.
     public boolean movesToLoopback() {
-        return policy.kind() == Kind.LOOPBACK
-                || (policy.kind() == Kind.CLOSED
-                        && !inputs.loopback()
-                        && !inputs.cluster().listenRequired());
+        return policy.kind() == Kind.CLOSED
+                && !inputs.loopback()
+                && !inputs.cluster().listenRequired();
     }
 
     private Optional<String> credentialError(NodeListener listener) {
@@ -170,7 +164,7 @@ public final class PeerProtectionPlan {
         return switch (policy.kind()) {
             case EXPLICIT -> explicit();
             case LISTENER -> byListener(inputs.listener().orElseThrow());
-            case OPEN, LOOPBACK -> PeerProtection.of(Optional.empty(), Optional.empty());
+            case OPEN -> PeerProtection.of(Optional.empty(), Optional.empty());
             // The node must still be able to connect to itself.
             case CLOSED ->
                     PeerProtection.ofListener(

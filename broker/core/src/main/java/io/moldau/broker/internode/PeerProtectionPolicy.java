@@ -29,7 +29,7 @@ public record PeerProtectionPolicy(
     private static final String SECRET_REMEDY =
             "set the same cluster.secret on all nodes (openssl rand -hex 32) or cluster.tls.*";
     private static final String ADD_SECRET =
-            "restart each node with the same cluster.secret and cluster.secret.required=false, then each without the latter";
+            "restart each node with the same cluster.secret (openssl rand -hex 32) and cluster.secret.required=false, then each without the latter";
     private static final String REMEDY =
             SECRET_REMEDY
                     + ", use SSL or SASL with PLAIN or SCRAM on the controller listener, or accept"
@@ -42,16 +42,14 @@ public record PeerProtectionPolicy(
         LISTENER,
         /// No protection, at the configured address.
         OPEN,
-        /// No protection, on loopback instead of the configured address, for local nodes that an
-        /// earlier release admitted.
-        LOOPBACK,
         /// No other node is accepted.
         CLOSED
     }
 
     /// @param credentialError returns why a listener's credentials cannot be used; called only if
     ///   they are needed
-    /// @throws InvalidSettingException if the node needs other nodes and cannot protect the port
+    /// @throws InvalidSettingException if the node needs other nodes and cannot protect the port,
+    ///   or if the port would bypass the protection of the clients
     public static PeerProtectionPolicy decide(
             PeerProtectionInputs inputs, Function<NodeListener, Optional<String>> credentialError) {
         if (inputs.isExplicit()) {
@@ -60,6 +58,20 @@ public record PeerProtectionPolicy(
         if (inputs.mode() == Mode.NONE) {
             return open(inputs, ANYONE + ", as cluster.protection=none allows", Level.WARN);
         }
+        var policy = implicit(inputs, credentialError);
+        if (inputs.mode() == Mode.AUTO
+                && inputs.protectsClients()
+                && policy.kind != Kind.CLOSED
+                && policy.history != PeerProtectionHistory.AUTHENTICATED) {
+            throw new InvalidSettingException(
+                    "Clients need a login or an ACL, but the nodes of this cluster do not authenticate each other, so %s. To protect the port without an interruption, %s. Or accept the risk with cluster.protection=none."
+                            .formatted(ANYONE, rollingRemedy(inputs)));
+        }
+        return policy;
+    }
+
+    private static PeerProtectionPolicy implicit(
+            PeerProtectionInputs inputs, Function<NodeListener, Optional<String>> credentialError) {
         if (inputs.mode() == Mode.AUTO && inputs.history() == PeerProtectionHistory.OPEN) {
             return existing(inputs);
         }
@@ -142,7 +154,7 @@ public record PeerProtectionPolicy(
     private static String rollingRemedy(PeerProtectionInputs inputs) {
         return inputs.listener()
                 .map(listener ->
-                        "to protect it with %s, restart each node with cluster.protection=optional, then each with cluster.protection=required"
+                        "restart each node with cluster.protection=optional, then each with cluster.protection=required, which uses %s"
                                 .formatted(listener))
                 .orElse(ADD_SECRET);
     }
@@ -194,10 +206,9 @@ public record PeerProtectionPolicy(
         if (!inputs.protectsClients()) {
             return unprotected(inputs);
         }
-        boolean staysLocal =
-                inputs.loopback() || !(inputs.needsPeers() || inputs.cluster().listenRequired());
-        if (inputs.history() == PeerProtectionHistory.CONFINED && inputs.hasPeers() && staysLocal) {
-            return existingOnLoopback(inputs);
+        // Releases up to 0.5.0 admitted local nodes without credentials.
+        if (inputs.history() == PeerProtectionHistory.CONFINED && inputs.hasPeers()) {
+            return existing(inputs);
         }
         return closed(
                 inputs,
@@ -206,32 +217,6 @@ public record PeerProtectionPolicy(
                                 inputs.authenticatesClients()
                                         ? "clients must authenticate"
                                         : "ACLs apply to clients"));
-    }
-
-    /// Releases up to 0.5.0 admitted local nodes without credentials, and those still have none.
-    private static PeerProtectionPolicy existingOnLoopback(PeerProtectionInputs inputs) {
-        return new PeerProtectionPolicy(
-                inputs.loopback() ? Kind.OPEN : Kind.LOOPBACK,
-                "any process on this machine can act as a node and read everything, because this cluster was bootstrapped without protection: "
-                        + ADD_SECRET,
-                Level.ERROR,
-                true,
-                PeerProtectionHistory.CONFINED);
-    }
-
-    /// Returns why a new node is refused although the port is open. An existing cluster that
-    /// protects its clients keeps such a port only for its members.
-    static Optional<String> joinRefusal(PeerProtectionInputs inputs, PeerProtectionPolicy policy) {
-        boolean isOpenByDefault =
-                inputs.mode() == Mode.AUTO
-                        && !inputs.isExplicit()
-                        && policy.kind != Kind.CLOSED
-                        && policy.history != PeerProtectionHistory.AUTHENTICATED;
-        return isOpenByDefault && inputs.protectsClients()
-                ? Optional.of(
-                        "the cluster protects its clients but its nodes do not authenticate each other, so it admits no new node: %s, and give this node the same settings"
-                                .formatted(rollingRemedy(inputs)))
-                : Optional.empty();
     }
 
     private static PeerProtectionPolicy unprotected(PeerProtectionInputs inputs) {

@@ -156,16 +156,15 @@ class PeerProtectionPolicyTest {
     }
 
     @Test
-    void anExistingOpenClusterStaysOpenWithAnErrorAndAnAlert() {
+    void anOpenClusterThatOnlyEncryptsItsClientsStaysOpenWithAnErrorAndAnAlert() {
         becomeMember(PeerProtectionHistory.OPEN);
 
-        for (var settings : List.of(SASL_CLIENTS, SASL_NODES, internal("SSL"))) {
-            var policy = policy(settings);
-            assertThat(policy.kind()).isEqualTo(Kind.OPEN);
-            assertThat(policy.severity()).isEqualTo(Level.ERROR);
-            assertThat(policy.expectsAuthentication()).isTrue();
-            assertThat(policy.description()).contains("restart each node with");
-        }
+        var policy = policy(internal("SSL"));
+
+        assertThat(policy.kind()).isEqualTo(Kind.OPEN);
+        assertThat(policy.severity()).isEqualTo(Level.ERROR);
+        assertThat(policy.expectsAuthentication()).isTrue();
+        assertThat(policy.description()).contains("restart each node with");
     }
 
     @Test
@@ -270,37 +269,40 @@ class PeerProtectionPolicyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"OPEN", "CONFINED"})
-    void aSecuredClusterWithAnOpenPortKeepsItsMembersAndAdmitsNoOther(
-            PeerProtectionHistory history) {
+    void aMemberOfAnOpenClusterDoesNotStartWithProtectedClients(PeerProtectionHistory history) {
         becomeMember(history);
 
-        var policy = policy(SASL_CLIENTS, ON_LOOPBACK);
+        for (var secured : List.of(SASL_CLIENTS, AUTHORIZER)) {
+            assertRejected("cluster.secret.required=false", secured);
+            assertRejected("cluster.secret.required=false", secured, ON_LOOPBACK);
+            assertRejected(
+                    "cluster.secret.required=false", secured, "cluster.join", "cluster.listen");
+        }
+    }
 
-        assertThat(policy.kind()).isEqualTo(Kind.OPEN);
-        assertThat(policy.history()).isEqualTo(history);
-        assertThat(policy.expectsAuthentication()).isTrue();
-        assertThat(NodeSettings.plan(data, SASL_CLIENTS, ON_LOOPBACK).joinRefusal()).isPresent();
-        assertThat(NodeSettings.plan(data, SASL_CLIENTS, "cluster.protection=none").joinRefusal())
-                .isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"OPEN", "CONFINED"})
+    void theSuggestedSettingsKeepTheMembersOfAnOpenCluster(PeerProtectionHistory history) {
+        becomeMember(history);
+
+        for (var remedy :
+                List.of(
+                        "cluster.secret=0123456789abcdef\ncluster.secret.required=false",
+                        "cluster.protection=none")) {
+            var plan = NodeSettings.plan(data, SASL_CLIENTS, remedy);
+            assertThat(plan.protection().acceptsUnauthenticated()).isTrue();
+            assertThat(plan.policy().expectsAuthentication()).isTrue();
+        }
     }
 
     @Test
-    void aRefusedNodeIsToldToUseTheListenerOfTheCluster() {
+    void aMemberOfAnOpenClusterIsToldToUseItsListener() {
         becomeMember(PeerProtectionHistory.OPEN);
 
-        assertThat(NodeSettings.plan(data, AUTHORIZER, SASL_NODES).joinRefusal().orElseThrow())
-                .contains("cluster.protection=optional")
-                .doesNotContain("cluster.secret");
-    }
-
-    @Test
-    void aPortThatLocalNodesHaveJoinedStaysOnLoopback() {
-        becomeMember(PeerProtectionHistory.CONFINED);
-
-        var plan = NodeSettings.plan(data, SASL_CLIENTS, "cluster.join", "cluster.listen");
-
-        assertThat(plan.movesToLoopback()).isTrue();
-        assertThat(plan.protection().acceptsUnauthenticated()).isTrue();
-        assertThat(plan.joinRefusal()).isPresent();
+        assertThatThrownBy(() -> policy(AUTHORIZER, SASL_NODES))
+                .hasMessageContaining("cluster.protection=optional")
+                .hasMessageNotContaining("cluster.secret");
+        assertThat(policy(AUTHORIZER, SASL_NODES, "cluster.protection=optional").kind())
+                .isEqualTo(Kind.LISTENER);
     }
 }

@@ -451,7 +451,6 @@ final class ClusterMembership implements AutoCloseable {
         if (service != null) {
             var cluster = initialMembership();
             var members = new QuorumMembers(quorum, self);
-            peerProtection.joinRefusal().ifPresent(service::refuseNewNodes);
             service.open(
                     new MembershipService.ClusterContext(
                             cluster, members, this::persistMembership));

@@ -54,20 +54,21 @@ class SecuredJoinTest {
     }
 
     @Test
-    void aClusterThatWasSecuredLaterAdmitsNoNodeThroughItsOpenPort() {
+    void aClusterThatIsSecuredLaterStartsOnlyWithASecret() {
         var second = joining("second", Map.of());
         try (var first = InProcessNodes.startNode(first(Map.of()));
                 var _ = InProcessNodes.startNode(second)) {
             await().until(() -> first.clusterSummary().nodeIds().size() == 2);
         }
-        second.putAll(ACLS);
-        var third = joining("third", aclsAnd("cluster.protection", "none"));
 
+        assertThatThrownBy(() -> InProcessNodes.startNode(first(ACLS)).close())
+                .hasMessageContainingAll("do not authenticate each other", "cluster.secret");
+
+        var firstRound = aclsAnd("cluster.secret", SECRET);
+        firstRound.put("cluster.secret.required", "false");
         try (var nodes = new InProcessNodes()) {
-            nodes.startAll(2, id -> id == 1 ? first(ACLS) : second);
-
-            assertThatThrownBy(() -> InProcessNodes.startNode(third).close())
-                    .hasMessageContainingAll("admits no new node", "cluster.secret");
+            nodes.startAll(2, id -> id == 1 ? first(firstRound) : second);
+            await().until(() -> nodes.node(1).clusterSummary().nodeIds().size() == 2);
         }
     }
 }

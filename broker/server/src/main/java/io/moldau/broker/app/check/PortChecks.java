@@ -72,9 +72,7 @@ public record PortChecks(BrokerConfig config, ClusterImage image) {
         if (protection.isEmpty() || policy.kind() == PeerProtectionPolicy.Kind.CLOSED) {
             return CLUSTER_PORT.ok("The port between nodes accepts no other node.");
         }
-        boolean isLocal =
-                policy.kind() == PeerProtectionPolicy.Kind.LOOPBACK
-                        || isLocal(config.cluster().listen());
+        boolean isLocal = isLocal(config.cluster().listen());
         if (protection.get().acceptsUnauthenticated()) {
             return open(
                     CLUSTER_PORT,
