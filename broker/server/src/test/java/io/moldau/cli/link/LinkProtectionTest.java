@@ -215,6 +215,24 @@ class LinkProtectionTest {
         target.run(create());
     }
 
+    @Test
+    void aLaterTopicWaitsWhileMoreUsersCouldReadItsCopy() throws Exception {
+        startSecuredSource();
+        startTarget(AUTHORIZER, ADMINISTRATOR);
+        var wider = "--principal eve --operation Read --topic sal --prefixed";
+        target.run("acls allow " + wider);
+        target.run(create());
+
+        source.createTopic("salaries", Map.of());
+        source.createTopic("stock", Map.of());
+
+        eventually().until(() -> copies().contains("stock"));
+        assertThat(copies()).doesNotContain("salaries");
+        target.awaitStatus("Not copied: salaries", "User:eve could read salaries");
+        target.run("acls remove " + wider);
+        eventually().until(() -> copies().contains("salaries"));
+    }
+
     /// The topic would be open to everyone while it has no ACL.
     @Test
     void aTopicKeepsAnAclWhileItsOnlyOneIsReplaced() throws Exception {

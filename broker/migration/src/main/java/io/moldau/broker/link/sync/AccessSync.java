@@ -28,11 +28,14 @@ import io.moldau.proto.link.LinkedTopic.State;
 import io.moldau.proto.link.TrackCopies;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.acl.AclBinding;
@@ -136,9 +139,19 @@ public final class AccessSync {
     static Map<String, String> copyAcls(
             LinkContext link, SourceCluster source, List<String> newTopics) throws LinkException {
         var sync = new AccessSync(link, link.requireLink());
-        sync.readAcls(source, newTopics);
+        var wanted = sync.readAcls(source, newTopics);
         if (!sync.apply()) {
             throw new LinkException("this cluster has not accepted them yet");
+        }
+        if (wanted != null && !sync.current.getSettings().getAllowsWeakerProtection()) {
+            var exposure = sync.exposure(wanted);
+            for (var topic : newTopics) {
+                exposure.apply(List.of(topic))
+                        .map(
+                                "%s here, but not in the source; remove that access here, or allow it in the source"
+                                        ::formatted)
+                        .ifPresent(reason -> sync.exposed.putIfAbsent(topic, reason));
+            }
         }
         return sync.exposed;
     }
@@ -182,18 +195,24 @@ public final class AccessSync {
         return new Result(notices, problems);
     }
 
-    /// Reports a client that the remaining ACLs let read a copy, but not its original.
-    private void reportExposure(Set<AclBinding> wanted) {
+    /// Returns a function that describes a client that the remaining ACLs let read one of the given
+    /// topics here, but not in the source.
+    private Function<Collection<String>, Optional<String>> exposure(Set<AclBinding> wanted) {
         var local = ReadProtection.of(link.image(), link.settings().get());
         var here = local.acls();
         if (here == null
                 || (here.size() == wanted.size() && wanted.stream().allMatch(here::contains))) {
-            return;
+            return _ -> Optional.empty();
         }
         var original =
                 new ReadProtection(
                         local.requiresLogin(), Acls.EMPTY.plusAll(wanted), local.allowsIfNoAcl());
-        local.exposureOf(link.topicNames(Links::isCopy), original)
+        return topics -> local.exposureOf(topics, original);
+    }
+
+    private void reportExposure(Set<AclBinding> wanted) {
+        exposure(wanted)
+                .apply(link.topicNames(Links::isCopy))
                 .map(
                         "The ACLs of this cluster allow more than the source's: %s. Remove that access here, or allow it in the source; 'moldau link verify' lists the ACLs."
                                 ::formatted)
