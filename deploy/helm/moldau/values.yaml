@@ -58,7 +58,8 @@ auth:
 # Serves the schema registry on port 8081 of the service and of each pod. It uses HTTPS with tls.secret, and needs a login with auth.adminSecret.
 schemaRegistry: false
 
-# A job creates or updates these after each installation and upgrade. It deletes no topic and no user.
+# A job creates or updates these after each installation and upgrade. It deletes no topic and no user; a user that
+# you remove here loses its ACLs.
 #   - {name: orders, partitions: 6, config: {retention.ms: 7d}}
 topics: []
 #   - name: shop

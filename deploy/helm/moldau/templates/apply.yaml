@@ -2,8 +2,27 @@
 {{- if include "moldau.scraperSecret" . }}
 {{- $listed = append $listed (include "moldau.scraperUser" . | fromYaml) }}
 {{- end }}
-{{- if or .Values.topics $listed }}
 {{- $name := include "moldau.name" . }}
+{{- /* A user that the last release listed stays as an entry without ACLs, until a job has succeeded with it. */}}
+{{- $stored := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-apply" $name) | dig "data" dict }}
+{{- $skipped := list }}
+{{- if not (lookup "batch/v1" "Job" .Release.Namespace (printf "%s-apply" $name)) }}
+{{- $skipped = $stored.revoked | default "[]" | fromJsonArray }}
+{{- end }}
+{{- range $listed }}
+{{- $skipped = append $skipped (trimPrefix "User:" (toString .name)) }}
+{{- end }}
+{{- $revoked := list }}
+{{- range (get $stored "resources.json" | default "{}" | fromJson).users }}
+{{- $user := trimPrefix "User:" (toString .name) }}
+{{- if not (has $user $skipped) }}
+{{- $revoked = append $revoked $user }}
+{{- $listed = append $listed (dict "name" $user) }}
+{{- end }}
+{{- end }}
+{{- /* After maintenance, the cluster starts only when the pods are deleted, so Helm must not wait for it. */}}
+{{- $hasJob := not (or .Values.maintenance (lookup "v1" "Service" .Release.Namespace (printf "%s-maintenance" $name))) }}
+{{- if or .Values.topics $listed }}
 {{- $files := list (dict "configMap" (dict "name" (printf "%s-apply" $name))) }}
 {{- $users := list }}
 {{- range $index, $user := $listed }}
@@ -24,13 +43,15 @@ metadata:
   labels: {{- include "moldau.labels" . | nindent 4 }}
 data:
   resources.json: | {{- dict "topics" .Values.topics "users" $users | toPrettyJson | nindent 4 }}
+  {{- if and $revoked $hasJob }}
+  revoked: {{ toJson $revoked | quote }}
+  {{- end }}
 ---
 {{- $args := list "apply" "/etc/moldau/job/resources.json" (printf "--wait=%d" (int .Values.jobs.waitSeconds)) }}
 {{- if .Values.jobs.deleteRecords }}
 {{- $args = append $args "--yes" }}
 {{- end }}
-{{- /* After maintenance, the cluster starts only when the pods are deleted, so Helm must not wait for it. */}}
-{{- if not (or .Values.maintenance (lookup "v1" "Service" .Release.Namespace (printf "%s-maintenance" $name))) }}
+{{- if $hasJob }}
 {{ include "moldau.job" (dict "root" . "name" "apply" "hooks" "post-install,post-upgrade" "retries" 2 "args" $args "files" $files) }}
 {{- end }}
 {{- end }}

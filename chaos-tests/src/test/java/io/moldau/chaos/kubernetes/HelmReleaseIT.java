@@ -235,6 +235,29 @@ class HelmReleaseIT {
                 .contains("scheme: https", "name: moldau-metrics");
     }
 
+    @Test
+    void aUserThatTheValuesNoLongerListLosesItsAclsInTheNextSuccessfulJob() throws Exception {
+        kubectl.run("create namespace users").assertSuccess();
+        var release =
+                "upgrade --install moldau -n users --set image=moldau,auth.adminSecret=admin,tls.secret=tls";
+        var withShop =
+                release
+                        + ",users[0].name=shop,users[0].acls[0].topic=orders,users[0].acls[0].operations={Read}";
+        var read =
+                "get configmap moldau-apply -n users --ignore-not-found -o jsonpath={.data.resources\\.json}";
+        finishJobs(helm.start(withShop, releasedChart), "Succeeded").assertSuccess();
+
+        for (var phase : List.of("Failed", "Succeeded")) {
+            finishJobs(helm.start(release + ",allowUnsafeRestart=true", CHART), phase);
+            assertThat(kubectl.run(read).assertSuccess()).contains("shop").doesNotContain("orders");
+        }
+        assertThat(jobs).contains("apply");
+
+        finishJobs(helm.start(release + ",allowUnsafeRestart=true", CHART), "Succeeded")
+                .assertSuccess();
+        assertThat(kubectl.run(read).assertSuccess()).isEmpty();
+    }
+
     private Tool.Result change(String values, String phaseOfJobs) throws Exception {
         return finishJobs(
                 helm.start("upgrade moldau -n rolling --reuse-values --set " + values, CHART),
