@@ -254,7 +254,7 @@ declare namespace Api {
       response: CredentialMatches;
     };
     "DELETE /users/{user}": {
-      request: { user: string; };
+      request: { user: string; keepAcls?: boolean; };
       response: Empty;
     };
     "GET /acls": {

@@ -13,12 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
-import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import picocli.CommandLine.Command;
@@ -33,7 +31,7 @@ import picocli.CommandLine.Parameters;
             UsersCommand.ListUsers.class,
             UsersCommand.AddUser.class,
             UsersCommand.ChangePassword.class,
-            UsersCommand.RemoveUsers.class
+            RemoveUsersCommand.class
         })
 public final class UsersCommand extends CommandGroup {
     /// A new user gets both mechanisms, so that any SCRAM client can authenticate.
@@ -41,7 +39,7 @@ public final class UsersCommand extends CommandGroup {
             List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
 
     /// Returns an empty list if the user does not exist.
-    private static List<ScramMechanism> mechanisms(String name, Admin admin) throws Exception {
+    static List<ScramMechanism> mechanisms(String name, Admin admin) throws Exception {
         var described = admin.describeUserScramCredentials(List.of(name)).description(name);
         return Lookups.find(described, ResourceNotFoundException.class).stream()
                 .flatMap(user -> user.credentialInfos().stream())
@@ -60,7 +58,7 @@ public final class UsersCommand extends CommandGroup {
         admin.alterUserScramCredentials(alterations).all().get();
     }
 
-    private static CliException unknownUser(String name) {
+    static CliException unknownUser(String name) {
         return CliException.failure("There is no user %s.".formatted(name));
     }
 
@@ -154,46 +152,6 @@ public final class UsersCommand extends CommandGroup {
                 throw unknownUser(name);
             }
             return mechanisms;
-        }
-    }
-
-    @Command(
-            name = "remove",
-            description = "Remove users with their delegation tokens, and close their connections.")
-    static final class RemoveUsers extends AdminCommand {
-        @Parameters(paramLabel = "NAME", arity = "1..*", description = "user names")
-        private List<String> names;
-
-        @Override
-        protected void run(Admin admin) throws Exception {
-            // One request, because the removal of this client's user closes its connections.
-            var deletions = new ArrayList<UserScramCredentialAlteration>();
-            var distinct = names.stream().distinct().toList();
-            for (var name : distinct) {
-                for (var mechanism : mechanisms(name, admin)) {
-                    deletions.add(new UserScramCredentialDeletion(name, mechanism));
-                }
-            }
-            if (deletions.isEmpty()) {
-                throw unknownUser(names.getFirst());
-            }
-            var results = admin.alterUserScramCredentials(deletions).values();
-            var failures = new ArrayList<Exception>();
-            for (var name : distinct) {
-                if (!results.containsKey(name)) {
-                    failures.add(unknownUser(name));
-                    continue;
-                }
-                try {
-                    results.get(name).get();
-                    printStatus("Removed %s.".formatted(name));
-                } catch (ExecutionException rejected) {
-                    failures.add(rejected);
-                }
-            }
-            if (!failures.isEmpty()) {
-                throw failures.getFirst();
-            }
         }
     }
 }

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -108,14 +107,7 @@ class LastAdministratorTest {
     }
 
     private CommandResult run(InProcessNodes nodes, String line) throws IOException {
-        var settings = new Properties();
-        settings.putAll(nodes.clients().settings());
-        var file = directory.resolve("client.properties");
-        try (var out = Files.newBufferedWriter(file)) {
-            settings.store(out, null);
-        }
-        return CommandResult.of(
-                "%s -b %s --command-config %s".formatted(line, nodes.bootstrap(), file));
+        return TestNodes.run(nodes, directory, line);
     }
 
     @Test

@@ -4,15 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.moldau.broker.api.security.SaltedPasswords;
+import io.moldau.cli.CommandResult;
 import io.moldau.env.Clock;
 import io.moldau.env.FreePorts;
 import io.moldau.env.TestCertificateAuthority;
 import io.moldau.metadata.UserImage;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -145,5 +149,17 @@ public final class TestNodes {
                         "PEM",
                         "ssl.keystore.location",
                         keys.toString()));
+    }
+
+    /// Runs a command with the login of the nodes' clients, which it stores in `directory`.
+    static CommandResult run(InProcessNodes nodes, Path directory, String line) throws IOException {
+        var settings = new Properties();
+        settings.putAll(nodes.clients().settings());
+        var file = directory.resolve("client.properties");
+        try (var out = Files.newBufferedWriter(file)) {
+            settings.store(out, null);
+        }
+        return CommandResult.of(
+                "%s -b %s --command-config %s".formatted(line, nodes.bootstrap(), file));
     }
 }

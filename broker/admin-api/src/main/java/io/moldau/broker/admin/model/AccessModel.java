@@ -17,7 +17,15 @@ public final class AccessModel {
     /// @param admin whether the user bypasses ACLs
     public record UserSummary(String name, List<String> mechanisms, boolean admin) {}
 
-    public record UserRequest(String user) {}
+    /// Deletes a user with its Allow ACLs. They stay if `allow.everyone.if.no.acl.found` is true.
+    ///
+    /// @param keepAcls whether to keep the ACLs, for another credential or a later user of that
+    ///   name
+    public record UserRequest(String user, boolean keepAcls) {
+        public UserRequest(String user) {
+            this(user, false);
+        }
+    }
 
     /// Creates a user or changes the password, for both SCRAM mechanisms.
     ///

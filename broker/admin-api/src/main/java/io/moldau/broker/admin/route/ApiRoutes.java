@@ -426,7 +426,7 @@ public final class ApiRoutes {
                     .requires(onCluster(ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS));
     public static final ApiRoute<UserRequest, Empty> DELETE_USER =
             route("DELETE /users/{user}", UserRequest.class, Empty.class)
-                    .summary("Deletes a user")
+                    .summary("Deletes a user and its Allow ACLs")
                     .requires(onCluster(ALTER, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS));
     public static final ApiRoute<PageQuery, Page<AclEntry>> ACLS =
             list("GET /acls", PageQuery.class, AclEntry.class)

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -122,16 +123,21 @@ record AclResource(Function<AuthorizationRequest, AuthorizationResult> explainer
     }
 
     private static void delete(ApiCall call, AclEntry acl) {
-        var filter = DeleteAclsRequest.deleteAclsFilter(binding(acl).toFilter());
+        if (!deleteAll(call, binding(acl).toFilter())) {
+            throw ApiException.of(Errors.RESOURCE_NOT_FOUND, "There is no such ACL.");
+        }
+    }
+
+    /// Returns true if an ACL has matched.
+    static boolean deleteAll(ApiCall call, AclBindingFilter acls) {
+        var filter = DeleteAclsRequest.deleteAclsFilter(acls);
         var delete = new DeleteAclsRequestData().setFilters(List.of(filter));
         var result =
                 call.send(delete, VERSION, DeleteAclsResponseData.class).filterResults().getFirst();
         ApiException.check(result.errorCode(), result.errorMessage());
         result.matchingAcls()
                 .forEach(match -> ApiException.check(match.errorCode(), match.errorMessage()));
-        if (result.matchingAcls().isEmpty()) {
-            throw ApiException.of(Errors.RESOURCE_NOT_FOUND, "There is no such ACL.");
-        }
+        return !result.matchingAcls().isEmpty();
     }
 
     private AclDecision explain(ExplainAclRequest request) {

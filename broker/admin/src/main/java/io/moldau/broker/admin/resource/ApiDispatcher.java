@@ -119,7 +119,7 @@ public final class ApiDispatcher implements HttpApi {
         handlers.on(ApiRoutes.TRAFFIC, (call, _) -> ClusterTraffic.read(call, clock.wallMs()));
         TransactionResource.register(handlers);
         TrashResource.register(handlers, settings);
-        UserResource.register(handlers);
+        UserResource.register(handlers, settings);
         QuotaResource.register(handlers);
         new SchemaResource(registry).register(handlers);
         var reads = new ReadLimiter();

@@ -2,6 +2,7 @@ package io.moldau.broker.admin.resource;
 
 import io.moldau.broker.acl.NameSpelling;
 import io.moldau.broker.acl.Resource;
+import io.moldau.broker.acl.UserAcls;
 import io.moldau.broker.admin.cluster.ApiCall;
 import io.moldau.broker.admin.model.AccessModel.CredentialCheck;
 import io.moldau.broker.admin.model.AccessModel.CredentialChecks;
@@ -15,6 +16,8 @@ import io.moldau.broker.admin.model.PageQuery;
 import io.moldau.broker.admin.route.ApiException;
 import io.moldau.broker.admin.route.ApiRoutes;
 import io.moldau.broker.api.security.SaltedPasswords;
+import io.moldau.broker.config.BrokerConfig;
+import io.moldau.broker.config.definition.AccessSettings;
 import io.moldau.metadata.Outcome;
 import io.moldau.metadata.SaltedCredential;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
@@ -41,11 +45,12 @@ final class UserResource {
 
     private UserResource() {}
 
-    static void register(ApiHandlers handlers) {
+    static void register(ApiHandlers handlers, Supplier<BrokerConfig> settings) {
         handlers.on(ApiRoutes.USERS, UserResource::list);
         handlers.onChange(ApiRoutes.SET_PASSWORD, UserResource::setPassword);
         handlers.on(ApiRoutes.CHECK_CREDENTIALS, UserResource::check);
-        handlers.onChange(ApiRoutes.DELETE_USER, UserResource::delete);
+        handlers.onChange(
+                ApiRoutes.DELETE_USER, (call, request) -> delete(call, request, settings.get()));
     }
 
     private static Page<UserSummary> list(ApiCall call, PageQuery query) {
@@ -140,7 +145,7 @@ final class UserResource {
         }
     }
 
-    private static void delete(ApiCall call, UserRequest request) {
+    private static void delete(ApiCall call, UserRequest request, BrokerConfig settings) {
         var user = call.image().user(request.user());
         if (user == null) {
             throw ApiException.of(
@@ -155,6 +160,10 @@ final class UserResource {
                             .setMechanism(mechanism.type()));
         }
         send(call, new AlterUserScramCredentialsRequestData().setDeletions(deletions));
+        if (!request.keepAcls()
+                && !settings.getBoolean(AccessSettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND)) {
+            UserAcls.allowing(user.name()).ifPresent(acls -> AclResource.deleteAll(call, acls));
+        }
     }
 
     private static void send(ApiCall call, AlterUserScramCredentialsRequestData request) {

@@ -1,10 +1,11 @@
 import { h } from "preact";
+import { useState } from "preact/hooks";
 import { call } from "../lib/api.js";
 import { div, p, strong } from "../lib/dom.js";
 import { byteRate } from "../lib/format.js";
 import { useFields } from "../lib/hooks.js";
 import { moldau } from "../lib/shell.js";
-import { selectField, textField } from "../ui/fields.js";
+import { checkbox, selectField, textField } from "../ui/fields.js";
 import { ActionDialog, toast } from "../ui/overlays.js";
 import { text } from "../ui/text.js";
 
@@ -67,14 +68,21 @@ export function PasswordDialog({ user: existing }) {
 
 /** @param {{user: string}} props */
 export function DeleteUserDialog({ user }) {
+  const [keepAcls, setKeepAcls] = useState(false);
   const run = async () => {
-    await call("DELETE /users/{user}", { user });
+    await call("DELETE /users/{user}", { user, keepAcls });
     toast(`Deleted ${user}.`);
   };
+  const command = moldau("users remove", [user], { "--keep-acls": keepAcls });
   return h(
     ActionDialog,
-    { title: "Delete the user", submit: "Delete", confirm: user, command: moldau("users remove", [user]), run },
-    p(null, strong(null, text(user)), " can no longer authenticate. The user's ACLs and quotas remain."),
+    { title: "Delete the user", submit: "Delete", confirm: user, command, run },
+    p(
+      null,
+      strong(null, text(user)),
+      " can no longer authenticate. Its Allow ACLs are deleted too, unless allow.everyone.if.no.acl.found is true. Its Deny ACLs and quotas remain.",
+    ),
+    checkbox("Keep the ACLs, for another credential or a later user of this name", keepAcls, setKeepAcls),
   );
 }
 

@@ -1,0 +1,133 @@
+package io.moldau.cli.admin;
+
+import io.moldau.broker.acl.UserAcls;
+import io.moldau.broker.text.ShellWords;
+import io.moldau.cli.common.AdminCommand;
+import io.moldau.cli.common.CliErrors;
+import io.moldau.cli.common.CliException;
+import io.moldau.cli.common.Lookups;
+import io.moldau.cli.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.jspecify.annotations.NullMarked;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "remove",
+        description =
+                "Remove users with their delegation tokens and Allow ACLs, and close their connections.")
+@NullMarked
+final class RemoveUsersCommand extends AdminCommand {
+    @Parameters(paramLabel = "NAME", arity = "1..*", description = "user names")
+    private List<String> names = List.of();
+
+    @Option(
+            names = "--keep-acls",
+            description = "keep the ACLs, for another credential or a later user of the same name")
+    private boolean keepsAcls;
+
+    /// @param acls the ACLs to delete, if the user has some
+    private record User(String name, Optional<AclBindingFilter> acls) {}
+
+    /// Reads everything first, because the removal of this client's user closes its connections.
+    /// The ACLs go last, so that a rejected removal changes nothing.
+    @Override
+    protected void run(Admin admin) throws Exception {
+        var deletions = new ArrayList<UserScramCredentialAlteration>();
+        var users = new ArrayList<User>();
+        for (var name : names.stream().distinct().toList()) {
+            for (var mechanism : UsersCommand.mechanisms(name, admin)) {
+                deletions.add(new UserScramCredentialDeletion(name, mechanism));
+            }
+            users.add(new User(name, aclsOf(name, admin)));
+        }
+        if (deletions.isEmpty()) {
+            throw UsersCommand.unknownUser(names.getFirst());
+        }
+        var reasonToKeep =
+                users.stream().anyMatch(user -> user.acls().isPresent())
+                        ? reasonToKeepAcls(admin)
+                        : Optional.<String>empty();
+        var results = admin.alterUserScramCredentials(deletions).values();
+        var failures = new ArrayList<Exception>();
+        for (var user : users) {
+            var result = results.get(user.name());
+            try {
+                if (result == null) {
+                    throw UsersCommand.unknownUser(user.name());
+                }
+                result.get();
+                printStatus(removeAcls(user, reasonToKeep, admin));
+            } catch (ExecutionException | CliException failed) {
+                failures.add(failed);
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+    }
+
+    private Optional<AclBindingFilter> aclsOf(String name, Admin admin) throws Exception {
+        var filter = UserAcls.allowing(name);
+        return keepsAcls || filter.isEmpty()
+                ? Optional.empty()
+                : Lookups.find(
+                                admin.describeAcls(filter.get()).values(),
+                                SecurityDisabledException.class)
+                        .flatMap(acls -> acls.isEmpty() ? Optional.empty() : filter);
+    }
+
+    /// Kafka hides the value of the setting, and omits it unless it is set.
+    private static Optional<String> reasonToKeepAcls(Admin admin) throws Exception {
+        var setting = "allow.everyone.if.no.acl.found";
+        var node = admin.describeCluster().nodes().get().iterator().next();
+        var config =
+                Lookups.find(
+                        Lookups.config(admin, ConfigResource.Type.BROKER, node.idString()),
+                        ClusterAuthorizationException.class);
+        var reason =
+                "with %s=true, everybody may use a resource that has no ACL".formatted(setting);
+        if (config.isEmpty()) {
+            return Optional.of(
+                    reason + ", and reading that setting needs DescribeConfigs on the cluster");
+        }
+        var entry = config.get().get(setting);
+        return entry == null || "false".equalsIgnoreCase(entry.value())
+                ? Optional.empty()
+                : Optional.of(reason);
+    }
+
+    /// Returns the message for a user whose credentials are gone.
+    private static String removeAcls(User user, Optional<String> reasonToKeep, Admin admin)
+            throws InterruptedException {
+        if (user.acls().isEmpty()) {
+            return "Removed %s.".formatted(user.name());
+        }
+        if (reasonToKeep.isPresent()) {
+            return aclsRemain(user, reasonToKeep.get());
+        }
+        try {
+            var removed = admin.deleteAcls(List.of(user.acls().get())).all().get();
+            return "Removed %s and %s.".formatted(user.name(), Words.count(removed.size(), "ACL"));
+        } catch (ExecutionException failed) {
+            throw CliException.failure(
+                    aclsRemain(user, CliErrors.toCliException(failed).getMessage()));
+        }
+    }
+
+    private static String aclsRemain(User user, String reason) {
+        return "Removed %s, but its ACLs remain for a later user of that name (%s). List them with: moldau acls list --principal %s"
+                .formatted(user.name(), reason, ShellWords.quote(user.name()));
+    }
+}
