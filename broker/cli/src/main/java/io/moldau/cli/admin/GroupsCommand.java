@@ -146,15 +146,22 @@ public final class GroupsCommand extends CommandGroup {
                                     new GroupOffsets(admin, part),
                                     consumers);
                     for (var name : part) {
-                        var share = batch.groups().share(name);
-                        if (share.isPresent()) {
-                            describeShareGroup(
-                                    ShareGroupReport.of(admin, diagnostics(admin), share.get()));
-                        } else {
-                            describeConsumers(admin, batch, name);
+                        try {
+                            describeGroup(admin, batch, name);
+                        } catch (ExecutionException failure) {
+                            omitIfDenied("Group " + name, failure);
                         }
                     }
                 }
+            }
+        }
+
+        private void describeGroup(Admin admin, Batch batch, String name) throws Exception {
+            var share = batch.groups().share(name);
+            if (share.isPresent()) {
+                describeShareGroup(ShareGroupReport.of(admin, diagnostics(admin), share.get()));
+            } else {
+                describeConsumers(admin, batch, name);
             }
         }
 

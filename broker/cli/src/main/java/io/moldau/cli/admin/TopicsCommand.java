@@ -205,7 +205,7 @@ public final class TopicsCommand extends CommandGroup {
         @Override
         protected void run(Admin admin) throws Exception {
             var selected = names.isEmpty() ? admin.listTopics().names().get() : names;
-            var topics = describe(admin, selected).values();
+            var topics = describePermitted(admin, selected);
             offlineNotice(admin, topics).ifPresent(this::printNotice);
             for (var part : Lookups.batches(topics, Lookups.RESOURCES_PER_REQUEST)) {
                 var configs =
@@ -214,13 +214,31 @@ public final class TopicsCommand extends CommandGroup {
                                 .values();
                 ListenerPages.keepingConnections(() -> {
                     for (var topic : part) {
-                        report(admin, topic, configs.get(resourceOf(topic)).get());
+                        try {
+                            report(admin, topic, configs.get(resourceOf(topic)).get());
+                        } catch (ExecutionException failure) {
+                            omitIfDenied("Topic " + topic.name(), failure);
+                        }
                     }
                 });
             }
             if (asJson()) {
                 printJson(json);
             }
+        }
+
+        private List<TopicDescription> describePermitted(Admin admin, Collection<String> selected)
+                throws Exception {
+            var results = new TreeMap<>(admin.describeTopics(selected).topicNameValues());
+            var topics = new ArrayList<TopicDescription>();
+            for (var entry : results.entrySet()) {
+                try {
+                    topics.add(Lookups.existing(entry.getKey(), entry.getValue()));
+                } catch (ExecutionException failure) {
+                    omitIfDenied("Topic " + entry.getKey(), failure);
+                }
+            }
+            return topics;
         }
 
         private static ConfigResource resourceOf(TopicDescription topic) {

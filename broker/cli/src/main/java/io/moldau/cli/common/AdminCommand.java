@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine.Mixin;
 
 /// A command that sends requests with Kafka's admin client and prints the result.
@@ -49,6 +50,18 @@ public abstract class AdminCommand extends FormattedCommand {
         if (!offline.isEmpty()) {
             printOmission(offline.message() + " " + consequence);
         }
+    }
+
+    /// Prints a denial as an omission, and throws any other failure.
+    ///
+    /// @param resource the start of a sentence, such as `Topic orders`
+    protected final void omitIfDenied(String resource, ExecutionException failure)
+            throws ExecutionException {
+        if (!(CliErrors.unwrap(failure) instanceof AuthorizationException)) {
+            throw failure;
+        }
+        printOmission(
+                resource + " is not shown. " + CliErrors.toCliException(failure).getMessage());
     }
 
     /// Returns the exit status after [#run(Admin)] has returned normally.
