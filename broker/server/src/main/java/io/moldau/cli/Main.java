@@ -83,7 +83,7 @@ public final class Main implements Callable<Integer>, CliSessionProvider {
     private static final ProfileDefaults PROFILES = new ProfileDefaults(System.getenv());
 
     /// The commands that are only clients of a cluster.
-    private static final List<String> CLIENT_COMMANDS =
+    static final List<String> CLIENT_COMMANDS =
             List.of(
                     "topics",
                     "groups",

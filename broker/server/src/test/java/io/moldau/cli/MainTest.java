@@ -115,14 +115,22 @@ class MainTest {
                 .contains("no command moldau topics frobnicate", "moldau topics --help");
     }
 
+    @Test
+    void everyClientCommandExists() {
+        assertThat(Main.withAllCommands(session()).getSubcommands().keySet())
+                .containsAll(Main.CLIENT_COMMANDS);
+    }
+
     private int run(String... args) {
-        var session =
-                new CliSession(
-                        new ByteArrayInputStream(new byte[0]),
-                        new PrintStream(out, true, StandardCharsets.UTF_8),
-                        new PrintStream(err, true, StandardCharsets.UTF_8),
-                        false);
-        return Main.run(session, args);
+        return Main.run(session(), args);
+    }
+
+    private CliSession session() {
+        return new CliSession(
+                new ByteArrayInputStream(new byte[0]),
+                new PrintStream(out, true, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                false);
     }
 
     private static String text(ByteArrayOutputStream bytes) {
