@@ -18,7 +18,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -103,16 +102,9 @@ public final class BulkProducer implements AutoCloseable {
         return Objects.toString(settings.get(name), byDefault).strip().toLowerCase(Locale.ROOT);
     }
 
-    public void send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-        try {
-            var _ = producer.send(record, callback);
-        } catch (KafkaException failure) {
-            // For a moment after a denied producer id, the producer throws instead of calling back.
-            if (!(failure.getCause() instanceof ClusterAuthorizationException)) {
-                throw failure;
-            }
-            callback.onCompletion(null, failure);
-        }
+    /// Commands use [ProduceResults#send].
+    void send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+        var _ = producer.send(record, callback);
         if (!isBatchSizeFinal
                 && (periodBytes += DeadlineProducer.sizeOf(record)) >= PERIOD_BYTES_MIN) {
             endPeriod();

@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
@@ -29,8 +31,21 @@ public final class ProduceResults {
     private long invalid;
     private long acknowledged;
 
+    /// Sends the record of a line, and adds its result when it is known.
+    public void send(BulkProducer producer, ProducerRecord<byte[], byte[]> record, long line) {
+        try {
+            producer.send(record, forLine(line));
+        } catch (KafkaException failure) {
+            // For a moment after a denied producer id, the producer throws instead of calling back.
+            if (!isDeniedProducerId(failure)) {
+                throw failure;
+            }
+            add(line, failure);
+        }
+    }
+
     /// Returns the callback for the record of a line.
-    public Callback forLine(long line) {
+    Callback forLine(long line) {
         return (_, failure) -> add(line, failure);
     }
 
@@ -87,10 +102,14 @@ public final class ProduceResults {
         return "Line %s: %s".formatted(line.getKey(), Table.printable(messageOf(line.getValue())));
     }
 
+    private static boolean isDeniedProducerId(Exception failure) {
+        return CliErrors.unwrap(failure) instanceof ClusterAuthorizationException;
+    }
+
     private static String messageOf(Exception failure) {
         // A broker gives a producer id only to a user that may write some topic.
         var cause =
-                CliErrors.unwrap(failure) instanceof ClusterAuthorizationException
+                isDeniedProducerId(failure)
                         ? new AuthorizationException(
                                 "You are not authorized for Write on the topic.")
                         : failure;

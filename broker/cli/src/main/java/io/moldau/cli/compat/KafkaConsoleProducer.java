@@ -74,7 +74,7 @@ final class KafkaConsoleProducer {
                 var leaders = new ProducerLeaderWatch(session, producer::partitions, null)) {
             String text;
             while (!results.hasFailed() && (text = readLine(in)) != null) {
-                producer.send(record(text), results.forLine(lineNumber));
+                results.send(producer, record(text), lineNumber);
                 if (!results.hasFailed()) {
                     leaders.afterSend();
                 }

@@ -451,7 +451,7 @@ public final class ProduceCommand extends MoldauCommand {
                         retention.requireKept(record);
                         largeRecords.check(record);
                     }
-                    producer.send(record, results.forLine(reader.line()));
+                    results.send(producer, record, reader.line());
                     if (!results.hasFailed()) {
                         leaders.afterSend();
                     }
