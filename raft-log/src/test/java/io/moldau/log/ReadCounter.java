@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// What the calling thread has read from files, including the page cache. Linux only.
-record ReadCounter(long bytes, long calls) {
-    static ReadCounter of(Runnable work) {
+public record ReadCounter(long bytes, long calls) {
+    public static ReadCounter of(Runnable work) {
         var before = now();
         work.run();
         var after = now();

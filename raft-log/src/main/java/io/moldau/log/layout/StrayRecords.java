@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,8 +31,9 @@ public final class StrayRecords {
     private Place place = Place.FIRST;
 
     /// By producer id and the offset of each transaction marker between [#place] and [#markersEnd]:
-    /// whether it commits.
-    private final Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
+    /// whether it commits. Of a producer's consecutive markers with the same result, only the last
+    /// is kept.
+    private Map<Long, NavigableMap<Long, Boolean>> markers = new HashMap<>();
 
     private Place markersEnd = place;
 
@@ -46,12 +48,19 @@ public final class StrayRecords {
         }
     }
 
-    /// Remembers where a read has ended, so that the next one need not search its segment from the
-    /// start. Thread-safe; concurrent reads of different logs only replace each other's place.
+    /// Remembers where a read has ended and which markers it has found, so that the next one
+    /// repeats neither search. Thread-safe; concurrent reads only replace each other's place.
     public static final class Bookmark {
-        private record Mark(Path segment, int position, long baseOffset) {}
+        /// @param segments those from the marked batch on; `markersEnd` refers to this list
+        private record Mark(
+                List<Path> segments,
+                int position,
+                long baseOffset,
+                Map<Long, NavigableMap<Long, Boolean>> markers,
+                Place markersEnd) {}
 
-        private volatile @Nullable Mark mark;
+        /// A read removes the mark, because it changes the markers.
+        private final AtomicReference<@Nullable Mark> mark = new AtomicReference<>();
     }
 
     /// The outcome of a record's transaction, as far as the directory has it.
@@ -132,13 +141,13 @@ public final class StrayRecords {
         long startOffset = StrayStartFile.read(Disk.system(), directory);
         long from = Math.max(fromOffset, startOffset);
         var reader = new StrayRecords(directory, from);
-        reader.continueAt(bookmark.mark);
+        reader.continueAt(bookmark.mark.getAndSet(null));
         return reader.visitBatches(
                 DroppedOffsets.read(Disk.system(), directory),
                 (batch, outcome) -> {
                     for (var record : batch) {
                         if (record.offset() >= from && !visitor.visit(record, outcome)) {
-                            bookmark.mark = reader.markAt(batch);
+                            bookmark.mark.set(reader.markAt(batch));
                             return false;
                         }
                     }
@@ -148,14 +157,18 @@ public final class StrayRecords {
 
     private Bookmark.Mark markAt(RecordBatch batch) {
         return new Bookmark.Mark(
-                segments.get(place.segment()), place.position(), batch.baseOffset());
+                segments.subList(place.segment(), segments.size()),
+                place.position(),
+                batch.baseOffset(),
+                markers,
+                new Place(markersEnd.segment() - place.segment(), markersEnd.position()));
     }
 
     private void continueAt(Bookmark.@Nullable Mark mark) {
-        if (mark != null
-                && mark.baseOffset() <= fromOffset
-                && segments.indexOf(mark.segment()) == 0) {
+        if (mark != null && mark.baseOffset() <= fromOffset && segments.equals(mark.segments())) {
             place = new Place(0, mark.position());
+            markers = mark.markers();
+            markersEnd = mark.markersEnd();
         }
     }
 
@@ -284,11 +297,7 @@ public final class StrayRecords {
                         if (batch.isControlBatch()) {
                             batch.ensureValid();
                             for (var marker : batch) {
-                                markers.computeIfAbsent(batch.producerId(), _ -> new TreeMap<>())
-                                        .put(
-                                                marker.offset(),
-                                                ControlRecordType.parse(marker.key())
-                                                        == ControlRecordType.COMMIT);
+                                addMarker(batch.producerId(), marker);
                             }
                         }
                         return !isFound.getAsBoolean();
@@ -299,5 +308,15 @@ public final class StrayRecords {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void addMarker(long producerId, Record marker) {
+        boolean commits = ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT;
+        var ofProducer = markers.computeIfAbsent(producerId, _ -> new TreeMap<>());
+        var previous = ofProducer.lowerEntry(marker.offset());
+        if (previous != null && previous.getValue() == commits) {
+            ofProducer.remove(previous.getKey());
+        }
+        ofProducer.put(marker.offset(), commits);
     }
 }

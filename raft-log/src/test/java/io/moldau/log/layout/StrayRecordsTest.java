@@ -2,11 +2,13 @@ package io.moldau.log.layout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.moldau.log.ReadCounter;
 import io.moldau.log.layout.StrayRecords.Bookmark;
 import io.moldau.log.layout.StrayRecords.Outcome;
 import io.moldau.log.segment.SegmentNames;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -23,8 +25,11 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StrayRecordsTest {
@@ -54,6 +59,18 @@ class StrayRecordsTest {
                                 page.size() < size && page.put(record.offset(), outcome) == null);
         assertThat(corrupt).isEmpty();
         return page;
+    }
+
+    private NavigableMap<Long, Outcome> allPages(int size) {
+        var read = new TreeMap<Long, Outcome>();
+        try {
+            for (var page = page(0, size); !page.isEmpty(); page = page(page.lastKey() + 1, size)) {
+                read.putAll(page);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return read;
     }
 
     @ParameterizedTest
@@ -96,13 +113,39 @@ class StrayRecordsTest {
             }
         }
 
-        var read = new TreeMap<Long, Outcome>();
-        for (var page = page(0, size); !page.isEmpty(); page = page(page.lastKey() + 1, size)) {
-            read.putAll(page);
-        }
+        var read = allPages(size);
 
         assertThat(read).isEqualTo(expected);
         assertThat(page(0, 1)).as("a page before the bookmark").containsOnlyKeys(0L);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OPEN", "COMMITTED"})
+    @EnabledOnOs(OS.LINUX)
+    void pagesSearchTheMarkerOfALongTransactionOnlyOnce(Outcome outcome) throws IOException {
+        int records = 2_000;
+        for (long offset = 0; offset < records; offset++) {
+            append(
+                    offset - offset % 500,
+                    MemoryRecords.withTransactionalRecords(
+                            offset, Compression.NONE, 7L, (short) 0, 0, 0, RECORD));
+        }
+        if (outcome == Outcome.COMMITTED) {
+            var marker = new EndTransactionMarker(ControlRecordType.COMMIT, 0);
+            append(
+                    records,
+                    MemoryRecords.withEndTransactionMarker(
+                            records, 1_000, 0, 7L, (short) 0, marker));
+        }
+        var expected = allPages(records); // Also loads the classes.
+        assertThat(expected.values()).hasSize(records).containsOnly(outcome);
+        var inOnePage = ReadCounter.of(() -> allPages(records));
+        var read = new TreeMap<Long, Outcome>();
+
+        var inManyPages = ReadCounter.of(() -> read.putAll(allPages(30)));
+
+        assertThat(read).isEqualTo(expected);
+        assertThat(inManyPages.calls()).isLessThan(2 * inOnePage.calls());
     }
 
     @Test
