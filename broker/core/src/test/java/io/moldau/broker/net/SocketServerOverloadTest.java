@@ -10,6 +10,7 @@ import io.moldau.broker.security.TestSecurity;
 import io.moldau.env.Clock;
 import io.moldau.env.MemoryUse;
 import io.moldau.env.TestCertificateAuthority;
+import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import javax.net.SocketFactory;
@@ -43,6 +45,8 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -215,6 +219,45 @@ final class SocketServerOverloadTest {
             assertThat(larger.isClosedByBroker()).isTrue();
             assertThat(smaller.receiveCorrelationId()).isEqualTo(1);
         }
+    }
+
+    /// The monitor's time is ahead, so for the kernel the client has received bytes recently.
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void readerWithTheLargeWindowIsClosedOnlyAfterFurtherTimeouts() {
+        var count = new AtomicInteger(8);
+        try (var broker =
+                start("PLAINTEXT", fetching(() -> payloads(count.get(), FILE_BYTES / 2)))) {
+            var client = broker.client();
+            assertIsServed(client);
+            await().until(() -> broker.connections.handlers.size() == 1);
+            var socket =
+                    (EpollSocketChannel) broker.connections.handlers.keySet().iterator().next();
+            var memory = broker.connections.handlers.get(socket).responseMemory();
+            await().until(() ->
+                    client.send(fetch()).receiveCorrelationId() == 1
+                            && socket.config().getTcpNotSentLowAt() == SendWindow.FAST_BYTES);
+            count.set(50); // More than the buffers of both sockets take.
+            client.send(fetch());
+            long settledNanos = TimeUnit.MILLISECONDS.toNanos(500);
+            await().until(() -> memory.isStalledSince(System.nanoTime() - settledNanos));
+            long heldBytes = broker.memory.account(MemoryUse.RESPONSES).limitBytes();
+
+            memory.reserve(heldBytes);
+            try {
+                assertThat(isOpenAfterTimeout(broker, socket)).isTrue();
+                await().until(() -> !isOpenAfterTimeout(broker, socket));
+            } finally {
+                memory.release(heldBytes);
+            }
+        }
+    }
+
+    private static boolean isOpenAfterTimeout(
+            SocketServerFixture broker, EpollSocketChannel socket) {
+        broker.connections.monitor.check(System.nanoTime() + LATER_NANOS);
+        // The monitor closes a connection in a task of its event loop.
+        return CompletableFuture.supplyAsync(socket::isActive, socket.eventLoop()).join();
     }
 
     @Test
