@@ -19,7 +19,8 @@ cluster:
   # Its key cluster-secret authenticates the nodes to each other, and during a rotation also previous-cluster-secret. By
   # default, it has the StatefulSet's name.
   secret: ""
-  # Start without that secret if it does not exist. Any pod can then join the cluster and read its data.
+  # Start without that secret if it does not exist. Any pod can then join the cluster and read its data, so a
+  # node with auth.adminSecret does not start.
   secretOptional: false
   # Its keys tls.crt, tls.key and ca.crt encrypt the traffic between nodes.
   tlsSecret: ""
@@ -59,7 +60,7 @@ auth:
 schemaRegistry: false
 
 # A job creates or updates these after each installation and upgrade. It deletes no topic and no user; a user that
-# you remove here loses its ACLs.
+# you remove here loses its Allow ACLs.
 #   - {name: orders, partitions: 6, config: {retention.ms: 7d}}
 topics: []
 #   - name: shop

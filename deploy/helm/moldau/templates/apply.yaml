@@ -3,11 +3,18 @@
 {{- $listed = append $listed (include "moldau.scraperUser" . | fromYaml) }}
 {{- end }}
 {{- $name := include "moldau.name" . }}
-{{- /* A user that the last release listed stays as an entry without ACLs, until a job has succeeded with it. */}}
-{{- $stored := lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-apply" $name) | dig "data" dict }}
+{{- /*
+A user that the last revision listed stays as an entry without its Allow ACLs, until a revision has succeeded with it.
+With allow.everyone.if.no.acl.found, their removal could open a topic to everybody.
+*/}}
+{{- $stored := dict }}
+{{- if ne (get (.Values.settings | default dict) "allow.everyone.if.no.acl.found" | toString | lower) "true" }}
+{{- $stored = lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-apply" $name) | dig "data" dict }}
+{{- end }}
 {{- $skipped := list }}
-{{- if not (lookup "batch/v1" "Job" .Release.Namespace (printf "%s-apply" $name)) }}
-{{- $skipped = $stored.revoked | default "[]" | fromJsonArray }}
+{{- $lastRevision := printf "sh.helm.release.v1.%s.v%d" .Release.Name (sub .Release.Revision 1) }}
+{{- if and $stored.revoked (eq (lookup "v1" "Secret" .Release.Namespace $lastRevision | dig "metadata" "labels" "status" "") "deployed") }}
+{{- $skipped = fromJsonArray $stored.revoked }}
 {{- end }}
 {{- range $listed }}
 {{- $skipped = append $skipped (trimPrefix "User:" (toString .name)) }}
@@ -16,8 +23,10 @@
 {{- range (get $stored "resources.json" | default "{}" | fromJson).users }}
 {{- $user := trimPrefix "User:" (toString .name) }}
 {{- if not (has $user $skipped) }}
+{{- $denials := list }}
+{{- range .acls }}{{ if .deny }}{{ $denials = append $denials . }}{{ end }}{{ end }}
 {{- $revoked = append $revoked $user }}
-{{- $listed = append $listed (dict "name" $user) }}
+{{- $listed = append $listed (dict "name" $user "acls" $denials) }}
 {{- end }}
 {{- end }}
 {{- /* After maintenance, the cluster starts only when the pods are deleted, so Helm must not wait for it. */}}

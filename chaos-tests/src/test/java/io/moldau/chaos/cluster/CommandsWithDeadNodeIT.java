@@ -294,7 +294,9 @@ class CommandsWithDeadNodeIT {
                     "--override",
                     "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                     "--override",
-                    "allow.everyone.if.no.acl.found=true");
+                    "allow.everyone.if.no.acl.found=true",
+                    "--override",
+                    "cluster.secret=0123456789abcdef0123456789abcdef");
         }
         var live = cluster.nodes().subList(0, 2);
         live.forEach(BrokerProcess::launch);

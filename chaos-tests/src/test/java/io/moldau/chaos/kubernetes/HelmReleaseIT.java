@@ -236,20 +236,22 @@ class HelmReleaseIT {
     }
 
     @Test
-    void aUserThatTheValuesNoLongerListLosesItsAclsInTheNextSuccessfulJob() throws Exception {
+    void aUserThatTheValuesNoLongerListLosesItsAllowAclsInTheNextSuccessfulJob() throws Exception {
         kubectl.run("create namespace users").assertSuccess();
         var release =
                 "upgrade --install moldau -n users --set image=moldau,auth.adminSecret=admin,tls.secret=tls";
         var withShop =
                 release
-                        + ",users[0].name=shop,users[0].acls[0].topic=orders,users[0].acls[0].operations={Read}";
+                        + ",users[0].name=shop,users[0].acls[0].topic=orders,users[0].acls[0].operations={Read},users[0].acls[1].topic=salaries,users[0].acls[1].operations={Read},users[0].acls[1].deny=true";
         var read =
                 "get configmap moldau-apply -n users --ignore-not-found -o jsonpath={.data.resources\\.json}";
         finishJobs(helm.start(withShop, releasedChart), "Succeeded").assertSuccess();
 
         for (var phase : List.of("Failed", "Succeeded")) {
             finishJobs(helm.start(release + ",allowUnsafeRestart=true", CHART), phase);
-            assertThat(kubectl.run(read).assertSuccess()).contains("shop").doesNotContain("orders");
+            assertThat(kubectl.run(read).assertSuccess())
+                    .contains("shop", "salaries")
+                    .doesNotContain("orders");
         }
         assertThat(jobs).contains("apply");
 

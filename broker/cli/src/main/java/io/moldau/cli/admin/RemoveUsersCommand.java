@@ -4,7 +4,6 @@ import io.moldau.broker.acl.UserAcls;
 import io.moldau.broker.text.ShellWords;
 import io.moldau.cli.common.AdminCommand;
 import io.moldau.cli.common.CliErrors;
-import io.moldau.cli.common.CliException;
 import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Words;
 import java.util.ArrayList;
@@ -63,14 +62,15 @@ final class RemoveUsersCommand extends AdminCommand {
         var failures = new ArrayList<Exception>();
         for (var user : users) {
             var result = results.get(user.name());
+            if (result == null) {
+                failures.add(UsersCommand.unknownUser(user.name()));
+                continue;
+            }
             try {
-                if (result == null) {
-                    throw UsersCommand.unknownUser(user.name());
-                }
                 result.get();
-                printStatus(removeAcls(user, reasonToKeep, admin));
-            } catch (ExecutionException | CliException failed) {
-                failures.add(failed);
+                removeAcls(user, reasonToKeep, admin);
+            } catch (ExecutionException rejected) {
+                failures.add(rejected);
             }
         }
         if (!failures.isEmpty()) {
@@ -108,21 +108,19 @@ final class RemoveUsersCommand extends AdminCommand {
                 : Optional.of(reason);
     }
 
-    /// Returns the message for a user whose credentials are gone.
-    private static String removeAcls(User user, Optional<String> reasonToKeep, Admin admin)
+    private void removeAcls(User user, Optional<String> reasonToKeep, Admin admin)
             throws InterruptedException {
         if (user.acls().isEmpty()) {
-            return "Removed %s.".formatted(user.name());
-        }
-        if (reasonToKeep.isPresent()) {
-            return aclsRemain(user, reasonToKeep.get());
-        }
-        try {
-            var removed = admin.deleteAcls(List.of(user.acls().get())).all().get();
-            return "Removed %s and %s.".formatted(user.name(), Words.count(removed.size(), "ACL"));
-        } catch (ExecutionException failed) {
-            throw CliException.failure(
-                    aclsRemain(user, CliErrors.toCliException(failed).getMessage()));
+            printStatus("Removed %s.".formatted(user.name()));
+        } else if (reasonToKeep.isPresent()) {
+            printStatus(aclsRemain(user, reasonToKeep.get()));
+        } else {
+            try {
+                int count = admin.deleteAcls(List.of(user.acls().get())).all().get().size();
+                printStatus("Removed %s and %s.".formatted(user.name(), Words.count(count, "ACL")));
+            } catch (ExecutionException failed) {
+                printOmission(aclsRemain(user, CliErrors.toCliException(failed).getMessage()));
+            }
         }
     }
 

@@ -57,6 +57,14 @@ public enum PeerProtectionHistory {
         return Files.exists(quorumDirectory.resolve(FILE));
     }
 
+    /// Gives the history to a quorum directory that replaces another.
+    public static void copy(Path from, Path to) throws IOException {
+        var text = text(from.resolve(FILE));
+        if (text.isPresent()) {
+            DurableFiles.write(to.resolve(FILE), text.get());
+        }
+    }
+
     private static boolean belongsToCluster(Path quorumDirectory) {
         try {
             return QuorumIdentity.find(quorumDirectory).map(QuorumIdentity::clusterId).isPresent();

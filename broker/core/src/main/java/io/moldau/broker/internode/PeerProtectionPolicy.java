@@ -63,17 +63,21 @@ public record PeerProtectionPolicy(
                 && inputs.protectsClients()
                 && policy.kind != Kind.CLOSED
                 && policy.history != PeerProtectionHistory.AUTHENTICATED) {
-            throw new InvalidSettingException(
-                    "Clients need a login or an ACL, but the nodes of this cluster do not authenticate each other, so %s. To protect the port without an interruption, %s. Or accept the risk with cluster.protection=none."
-                            .formatted(ANYONE, rollingRemedy(inputs)));
+            throw bypassable(rollingRemedy(inputs, credentialError));
         }
         return policy;
+    }
+
+    private static InvalidSettingException bypassable(String remedy) {
+        return new InvalidSettingException(
+                "Clients need a login or an ACL, but the nodes of this cluster do not authenticate each other, so %s. To protect the port without an interruption, %s. Or accept the risk with cluster.protection=none."
+                        .formatted(ANYONE, remedy));
     }
 
     private static PeerProtectionPolicy implicit(
             PeerProtectionInputs inputs, Function<NodeListener, Optional<String>> credentialError) {
         if (inputs.mode() == Mode.AUTO && inputs.history() == PeerProtectionHistory.OPEN) {
-            return existing(inputs);
+            return existing(inputs, credentialError);
         }
         if (inputs.listener().isEmpty()) {
             return withoutCredentials(inputs);
@@ -139,20 +143,23 @@ public record PeerProtectionPolicy(
 
     /// The other nodes may run a version or settings without protection, so this node cannot
     /// require it unilaterally.
-    private static PeerProtectionPolicy existing(PeerProtectionInputs inputs) {
+    private static PeerProtectionPolicy existing(
+            PeerProtectionInputs inputs, Function<NodeListener, Optional<String>> credentialError) {
         if (inputs.listener().isEmpty() && !inputs.expectsAuthentication()) {
             return unprotected(inputs);
         }
         return open(
                 inputs,
                 "%s, because this cluster was bootstrapped without protection: %s"
-                        .formatted(ANYONE, rollingRemedy(inputs)),
+                        .formatted(ANYONE, rollingRemedy(inputs, credentialError)),
                 Level.ERROR);
     }
 
     /// A secret would replace the TLS of a listener, and cut off the nodes that still use it.
-    private static String rollingRemedy(PeerProtectionInputs inputs) {
+    private static String rollingRemedy(
+            PeerProtectionInputs inputs, Function<NodeListener, Optional<String>> credentialError) {
         return inputs.listener()
+                .filter(listener -> credentialError.apply(listener).isEmpty())
                 .map(listener ->
                         "restart each node with cluster.protection=optional, then each with cluster.protection=required, which uses %s"
                                 .formatted(listener))
@@ -206,9 +213,11 @@ public record PeerProtectionPolicy(
         if (!inputs.protectsClients()) {
             return unprotected(inputs);
         }
-        // Releases up to 0.5.0 admitted local nodes without credentials.
+        // Releases up to 0.5.0 admitted nodes without credentials on loopback.
         if (inputs.history() == PeerProtectionHistory.CONFINED && inputs.hasPeers()) {
-            return existing(inputs);
+            throw bypassable(
+                    "set cluster.listen to the loopback address that the other nodes use, and "
+                            + ADD_SECRET);
         }
         return closed(
                 inputs,

@@ -305,4 +305,11 @@ class PeerProtectionPolicyTest {
         assertThat(policy(AUTHORIZER, SASL_NODES, "cluster.protection=optional").kind())
                 .isEqualTo(Kind.LISTENER);
     }
+
+    @Test
+    void aMemberWhoseListenerHasNoPasswordIsToldToAddASecret() {
+        becomeMember(PeerProtectionHistory.OPEN);
+
+        assertRejected("cluster.secret.required=false", SASL_NODES, plain("internal", ""));
+    }
 }

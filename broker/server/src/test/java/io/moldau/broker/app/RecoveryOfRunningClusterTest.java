@@ -3,6 +3,7 @@ package io.moldau.broker.app;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.moldau.broker.internode.PeerProtectionHistory;
 import io.moldau.cli.CommandResult;
 import io.moldau.cli.common.ExitStatus;
 import java.nio.file.Files;
@@ -40,6 +41,30 @@ class RecoveryOfRunningClusterTest {
             nodes.kill(1);
             CommandResult.of(recover).assertSuccess();
         }
+    }
+
+    @Test
+    void aRecoveredNodeKnowsThatItsPortWasProtected() throws Exception {
+        var secret = "0123456789abcdef0123456789abcdef";
+        try (var nodes = new InProcessNodes()) {
+            nodes.startAll(
+                    2,
+                    id -> {
+                        var settings = new HashMap<>(nodes.joinSettings(id, 2));
+                        settings.put("cluster.secret", secret);
+                        return DataFixture.settings(settings, directory.resolve("data" + id));
+                    });
+            await().until(() -> nodes.areReady(2));
+        }
+        var data = directory.resolve("data1");
+
+        CommandResult.of(
+                        "recover --yes --data %s --override cluster.secret=%s"
+                                .formatted(data, secret))
+                .assertSuccess();
+
+        assertThat(PeerProtectionHistory.read(data.resolve("quorum")))
+                .isEqualTo(PeerProtectionHistory.AUTHENTICATED);
     }
 
     @Test

@@ -63,6 +63,17 @@ class RemovedUserAclsTest {
     }
 
     @Test
+    void aClusterWithoutAnAuthorizerHasNoAclsToRemove() {
+        nodes = TestNodes.withApi(directory, 1, Map.of());
+        var api = nodes.api(1).withToken();
+        api.call(ApiRoutes.SET_PASSWORD, new SetPasswordRequest("ana", PASSWORD));
+
+        api.call(ApiRoutes.DELETE_USER, new UserRequest("ana"));
+
+        assertThat(nodes.node(1).image().user("ana")).isNull();
+    }
+
+    @Test
     void theAclsCanBeKept() throws IOException {
         start(Map.of(), "ana", "edu");
 

@@ -171,6 +171,7 @@ class LinkProtectionTest {
         for (var node : List.of(target, source)) {
             shared.forEach(acl -> node.run("acls allow " + acl));
         }
+        target.run("acls deny --principal ANONYMOUS --operation Read --topic news");
         source.createTopic("news", Map.of());
         eventually().until(() -> copies().contains("news"));
         var own = target.image().acls().sorted();
@@ -191,6 +192,7 @@ class LinkProtectionTest {
     private List<String> denials() {
         return target.image().acls().sorted().stream()
                 .filter(acl -> acl.entry().permissionType() == AclPermissionType.DENY)
+                .filter(acl -> !acl.entry().principal().equals("User:ANONYMOUS"))
                 .map(acl -> acl.entry().principal() + " " + acl.pattern().name())
                 .toList();
     }
@@ -222,13 +224,15 @@ class LinkProtectionTest {
         var wider = "--principal eve --operation Read --topic sal --prefixed";
         target.run("acls allow " + wider);
         target.run(create());
+        source.run("acls allow --principal * --operation Read --topic news");
 
+        source.createTopic("news", Map.of());
         source.createTopic("salaries", Map.of());
         source.createTopic("stock", Map.of());
 
         eventually().until(() -> copies().contains("stock"));
-        assertThat(copies()).doesNotContain("salaries");
-        target.awaitStatus("Not copied: salaries", "User:eve could read salaries");
+        assertThat(copies()).doesNotContain("news", "salaries");
+        target.awaitStatus("without a login could read news", "User:eve could read salaries");
         target.run("acls remove " + wider);
         eventually().until(() -> copies().contains("salaries"));
     }

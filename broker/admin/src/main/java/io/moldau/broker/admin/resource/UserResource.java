@@ -32,6 +32,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialDeletion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
@@ -161,8 +162,24 @@ final class UserResource {
         }
         send(call, new AlterUserScramCredentialsRequestData().setDeletions(deletions));
         if (!request.keepAcls()
+                && settings.hasAuthorizer()
                 && !settings.getBoolean(AccessSettings.ALLOW_EVERYONE_IF_NO_ACL_FOUND)) {
-            UserAcls.allowing(user.name()).ifPresent(acls -> AclResource.deleteAll(call, acls));
+            UserAcls.allowing(user.name()).ifPresent(acls -> deleteAcls(call, acls));
+        }
+    }
+
+    /// An admin user that has deleted itself may no longer do this, but usually has no ACLs.
+    private static void deleteAcls(ApiCall call, AclBindingFilter acls) {
+        try {
+            AclResource.deleteAll(call, acls);
+        } catch (ApiException failed) {
+            if (call.image().acls().sorted().stream().anyMatch(acls::matches)) {
+                throw new ApiException(
+                        failed.status(),
+                        failed.error().code(),
+                        "The user is deleted, but its ACLs remain for a later user of that name: "
+                                + failed.getMessage());
+            }
         }
     }
 

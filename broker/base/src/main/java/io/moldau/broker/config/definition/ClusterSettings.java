@@ -78,7 +78,8 @@ public final class ClusterSettings {
                     true,
                     "Whether this node rejects nodes that do not authenticate with the"
                             + " cluster secret. Set it to false only during the rolling"
-                            + " restarts that add or remove the secret.");
+                            + " restarts that add or remove the secret. If clients need a login or"
+                            + " an ACL, the removal also needs cluster.protection=none.");
     public static final Setting PROTECTION =
             ofString(
                             "cluster.protection",
@@ -86,8 +87,9 @@ public final class ClusterSettings {
                             "How the credentials of the controller or inter-broker listener"
                                     + " protect the inter-node port when neither"
                                     + " cluster.secret nor cluster.tls.* is set. auto: they are"
-                                    + " required, except in a cluster that was bootstrapped"
-                                    + " without protection. optional: they are used, but nodes"
+                                    + " required. A cluster that was bootstrapped without protection"
+                                    + " stays open, but its nodes do not start if clients need a"
+                                    + " login or an ACL. optional: they are used, but nodes"
                                     + " without them are accepted, for a rolling change."
                                     + " required: they are always required. none: anyone who"
                                     + " reaches the port can join.")

@@ -60,6 +60,14 @@ public final class SourceConfig {
         return settings;
     }
 
+    /// The protocol does not reveal whether the source also has a listener without a login.
+    public boolean logsIn() {
+        var client = settings.getClientConfigMap();
+        var protocol = client.getOrDefault("security.protocol", "").strip();
+        return protocol.regionMatches(true, 0, "SASL", 0, 4)
+                || (protocol.equalsIgnoreCase("SSL") && client.containsKey("ssl.keystore.key"));
+    }
+
     /// Returns true if the link copies a topic with this name.
     public boolean selects(String topic) {
         return topics.matches(topic);

@@ -144,7 +144,7 @@ public final class AccessSync {
             throw new LinkException("this cluster has not accepted them yet");
         }
         if (wanted != null && !sync.current.getSettings().getAllowsWeakerProtection()) {
-            var exposure = sync.exposure(wanted);
+            var exposure = sync.exposure(wanted, source.config().logsIn());
             for (var topic : newTopics) {
                 exposure.apply(List.of(topic))
                         .map(
@@ -190,28 +190,31 @@ public final class AccessSync {
             }
         }
         if (wanted != null) {
-            reportExposure(wanted);
+            reportExposure(wanted, source.config().logsIn());
         }
         return new Result(notices, problems);
     }
 
     /// Returns a function that describes a client that the remaining ACLs let read one of the given
     /// topics here, but not in the source.
-    private Function<Collection<String>, Optional<String>> exposure(Set<AclBinding> wanted) {
+    private Function<Collection<String>, Optional<String>> exposure(
+            Set<AclBinding> wanted, boolean sourceRequiresLogin) {
         var local = ReadProtection.of(link.image(), link.settings().get());
         var here = local.acls();
         if (here == null
-                || (here.size() == wanted.size() && wanted.stream().allMatch(here::contains))) {
+                || ((local.requiresLogin() || !sourceRequiresLogin)
+                        && here.size() == wanted.size()
+                        && wanted.stream().allMatch(here::contains))) {
             return _ -> Optional.empty();
         }
         var original =
                 new ReadProtection(
-                        local.requiresLogin(), Acls.EMPTY.plusAll(wanted), local.allowsIfNoAcl());
+                        sourceRequiresLogin, Acls.EMPTY.plusAll(wanted), local.allowsIfNoAcl());
         return topics -> local.exposureOf(topics, original);
     }
 
-    private void reportExposure(Set<AclBinding> wanted) {
-        exposure(wanted)
+    private void reportExposure(Set<AclBinding> wanted, boolean sourceRequiresLogin) {
+        exposure(wanted, sourceRequiresLogin)
                 .apply(link.topicNames(Links::isCopy))
                 .map(
                         "The ACLs of this cluster allow more than the source's: %s. Remove that access here, or allow it in the source; 'moldau link verify' lists the ACLs."

@@ -30,7 +30,7 @@ record ProtectionCheck(LinkContext link, SourceCluster source) {
         var acls = readable == null ? link.image().acls() : Acls.EMPTY.plusAll(readable);
         var original =
                 new ReadProtection(
-                        logsIn(),
+                        source.config().logsIn(),
                         described.failure() instanceof SecurityDisabledException ? null : acls,
                         local.allowsIfNoAcl() && allowsIfNoAcl());
         var here = local.acls();
@@ -56,14 +56,6 @@ record ProtectionCheck(LinkContext link, SourceCluster source) {
                                             ? " The source's allow.everyone.if.no.acl.found counts as false unless the source shows it, which Kafka does not."
                                             : ""));
         }
-    }
-
-    /// The protocol does not reveal whether the source also has a listener without a login.
-    private boolean logsIn() {
-        var settings = source.config().settings().getClientConfigMap();
-        var protocol = settings.getOrDefault("security.protocol", "").strip();
-        return protocol.regionMatches(true, 0, "SASL", 0, 4)
-                || (protocol.equalsIgnoreCase("SSL") && settings.containsKey("ssl.keystore.key"));
     }
 
     /// Returns false if the source does not show the setting.

@@ -3,6 +3,7 @@ package io.moldau.broker.app.directory;
 import io.moldau.broker.app.exit.StartupException;
 import io.moldau.broker.config.BrokerConfig;
 import io.moldau.broker.config.NodeDirectories;
+import io.moldau.broker.internode.PeerProtectionHistory;
 import io.moldau.broker.kafkaimport.PendingImport;
 import io.moldau.env.Disk;
 import io.moldau.env.DurableFiles;
@@ -250,6 +251,7 @@ public final class NodeRecovery implements AutoCloseable {
                     prepared.resolve(DirectoryGeneration.FILE), Files.readString(generation));
         }
         PendingImport.copySource(quorum, prepared);
+        PeerProtectionHistory.copy(quorum, prepared);
         var backup = config.metadataDir().resolve(BACKUP + identity.directoryId());
         DurableFiles.rename(quorum, backup);
         DurableFiles.rename(prepared, quorum);
