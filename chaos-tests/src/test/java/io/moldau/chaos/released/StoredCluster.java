@@ -46,6 +46,7 @@ import org.apache.kafka.common.security.scram.ScramLoginModule;
 /// | 6 | The share group `workers`, which has accepted the offsets 0, 1 and 3 of `jobs` |
 /// | 7 | `deleted`, in the trash for a hundred years |
 /// | 10 | The tiered topic `archive`; a backup with the first half of the records |
+/// | 20 | The nodes' journals; a schema for each user, the second one in the context `staging` |
 public final class StoredCluster implements AutoCloseable {
     public static final int NODES = 3;
     public static final String SECRET = "cluster.secret=the-secret-of-a-stored-cluster";
@@ -56,6 +57,7 @@ public final class StoredCluster implements AutoCloseable {
     static final int SHARE_GROUPS = 6;
     static final int TOPIC_TRASH = 7;
     static final int BACKUPS = 10;
+    static final int SCHEMA_CONTEXTS = 20;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final TopicPartition ORDERS_0 = new TopicPartition("orders", 0);
@@ -154,6 +156,9 @@ public final class StoredCluster implements AutoCloseable {
             settings.add("remote.storage.url=" + home.resolve("store").toUri());
             settings.add("log.retention.check.interval.ms=500");
         }
+        if (level >= SCHEMA_CONTEXTS) {
+            settings.add("schema.registry.listen=127.0.0.1:0");
+        }
         return settings;
     }
 
@@ -229,6 +234,10 @@ public final class StoredCluster implements AutoCloseable {
             assertRecords("archive", 0, 10);
             run("backup restore --topic orders --as restored").assertSuccess();
             assertRecords("restored", 0, 10);
+        }
+        if (level >= SCHEMA_CONTEXTS) {
+            assertThat(run("schemas show --id 1").text()).contains("\"kim\"");
+            assertThat(run("schemas show --id 1 --context staging").text()).contains("\"lee\"");
         }
     }
 

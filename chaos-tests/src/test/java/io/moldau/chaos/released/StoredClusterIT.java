@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Opens the [StoredCluster] of each release. `-Dmoldau.cluster.level=7` selects one.
 class StoredClusterIT {
     /// The feature levels of the commits e2bd9eb and 45460381, and of the versions from 0.2.0 on.
-    private static final List<Integer> LEVELS = List.of(1, 4, 7, 10, 14, 19);
+    private static final List<Integer> LEVELS = List.of(1, 4, 7, 10, 14, 19, 20);
 
     /// The default tier opens the newest cluster that needs a full stop.
     static List<Integer> levels() {

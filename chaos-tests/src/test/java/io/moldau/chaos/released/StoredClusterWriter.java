@@ -1,6 +1,7 @@
 package io.moldau.chaos.released;
 
 import static io.moldau.chaos.released.StoredCluster.BACKUPS;
+import static io.moldau.chaos.released.StoredCluster.SCHEMA_CONTEXTS;
 import static io.moldau.chaos.released.StoredCluster.SECURITY;
 import static io.moldau.chaos.released.StoredCluster.SHARE_GROUPS;
 import static io.moldau.chaos.released.StoredCluster.TOPIC_TRASH;
@@ -172,6 +173,12 @@ final class StoredClusterWriter {
         }
         if (level >= SECURITY) {
             addUser(user);
+        }
+        if (level >= SCHEMA_CONTEXTS) {
+            var schema = "{\"type\": \"fixed\", \"name\": \"%s\", \"size\": 1}".formatted(user);
+            var file = Files.writeString(HOME.resolve("user.avsc"), schema);
+            var subject = round == 0 ? "users-value" : ":.staging:users-value";
+            run("schemas", "register", subject, file.toString(), "-b", cluster.bootstrap());
         }
     }
 
