@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -248,7 +249,9 @@ class HelmReleaseIT {
         finishJobs(helm.start(withShop, releasedChart), "Succeeded").assertSuccess();
 
         for (var phase : List.of("Failed", "Succeeded")) {
-            finishJobs(helm.start(release + ",allowUnsafeRestart=true", CHART), phase);
+            finishJobs(
+                    helm.start(release + ",allowUnsafeRestart=true", CHART),
+                    job -> job.equals("apply") ? phase : "Succeeded");
             assertThat(kubectl.run(read).assertSuccess())
                     .contains("shop", "salaries")
                     .doesNotContain("orders");
@@ -324,6 +327,11 @@ class HelmReleaseIT {
 
     /// Gives the pods of the hooks a final phase until Helm exits, and lists them in [#jobs].
     private Tool.Result finishJobs(Tool.Started started, String phase) throws Exception {
+        return finishJobs(started, _ -> phase);
+    }
+
+    private Tool.Result finishJobs(Tool.Started started, UnaryOperator<String> phaseOfJob)
+            throws Exception {
         jobs.clear();
         eventually(() -> {
             var pending =
@@ -331,11 +339,12 @@ class HelmReleaseIT {
                             "get pods -l app=moldau-job --field-selector status.phase=Pending --no-headers -A -o custom-columns=:metadata.name,:metadata.namespace");
             for (var line : pending.assertSuccess().lines().toList()) {
                 var pod = line.split(" +", -1);
+                var job = pod[0].replaceAll("^moldau-|-\\w+$", "");
                 kubectl.run(
                                 "patch pod %s -n %s --subresource status --type merge -p {\"status\":{\"phase\":\"%s\"}}"
-                                        .formatted(pod[0], pod[1], phase))
+                                        .formatted(pod[0], pod[1], phaseOfJob.apply(job)))
                         .assertSuccess();
-                jobs.add(pod[0].replaceAll("^moldau-|-\\w+$", ""));
+                jobs.add(job);
             }
             assertThat(started.process().isAlive()).as("Helm is running").isFalse();
         });
