@@ -91,7 +91,7 @@ public final class RunCommand implements Callable<Integer> {
                 "kill, fast-restart, term, rolling, pause, coordinator-pause, clock, partition-one-way, partition,"
                         + " isolate, delay, throttle, blackhole, reset, voters, reassign, elect,"
                         + " balance, client-crash, late-request, truncate, flip-bits, stale-log, delete-index,"
-                        + " power-loss, disk-loss, disk-full, disk-hang, log-dir-hang,"
+                        + " power-loss, power-cut, disk-loss, disk-full, disk-hang, log-dir-hang,"
                         + " metadata-hang, disk-slow, disk-nearly-full, full-restore, disk-swap,"
                         + " log-dir-swap, log-dir-rollback, slow-node, vanish, rack-loss, store-stop, store-pause,"
                         + " grow, shrink, replace-node, replace-disk, swap-voter, voter-loss."
