@@ -203,7 +203,7 @@ class ApiAccessTest {
                                     List.of(
                                             new CredentialCheck(
                                                     "secret-user", "SCRAM-SHA-512", null)))),
-                    new Sample<>(ApiRoutes.DELETE_USER, new UserRequest("secret-user")),
+                    new Sample<>(ApiRoutes.DELETE_USER, new UserRequest("secret-user", true)),
                     new Sample<>(
                             ApiRoutes.CREATE_ACL,
                             acl("guest", AclOperation.ALL, ResourceType.TOPIC, TOPIC)),
