@@ -8,6 +8,7 @@ import io.moldau.cli.common.Lookups;
 import io.moldau.cli.text.Words;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -119,7 +120,8 @@ final class RemoveUsersCommand extends AdminCommand {
                 int count = admin.deleteAcls(List.of(user.acls().get())).all().get().size();
                 printStatus("Removed %s and %s.".formatted(user.name(), Words.count(count, "ACL")));
             } catch (ExecutionException failed) {
-                printOmission(aclsRemain(user, CliErrors.toCliException(failed).getMessage()));
+                var cause = CliErrors.toCliException(failed).getMessage();
+                printOmission(aclsRemain(user, Objects.requireNonNull(cause)));
             }
         }
     }
