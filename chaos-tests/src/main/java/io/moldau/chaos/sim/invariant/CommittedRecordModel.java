@@ -348,6 +348,13 @@ final class CommittedRecordModel {
     }
 
     private boolean matchesCommitted(ReplicaView leader, int recordOffset) {
+        // A leader can append markers as it takes over. The model has only the offsets of a
+        // compacted log, so only the epoch tells them from the lost records.
+        if (leader.log().epochOf(recordOffset).orElse(-1) >= uncleanEpoch) {
+            context.mark(
+                    Mark.MARKER_REPLACES_COMPACTED_RECORD, partition == scenario.compactedLog());
+            return false;
+        }
         long record = leader.record(recordOffset);
         return record == LogContentCache.UNREADABLE
                 || (record == committed[recordOffset]

@@ -45,6 +45,8 @@ public enum Mark {
     COMMITTED_OFFSET_IS_BEYOND_LOG,
     /// A compacted log is checked after an unclean election.
     COMPACTION_AFTER_UNCLEAN_ELECTION,
+    /// The new leader of a compacted log appends a marker at the offset of a lost record.
+    MARKER_REPLACES_COMPACTED_RECORD,
     /// A transactional batch is rejected because its partition was not added in time.
     VERIFICATION_TIMES_OUT,
     /// A consumer reads a transaction whose marker the leader had only when it took over.
