@@ -102,6 +102,11 @@ public record PeerProtectionInputs(
         return listener.filter(NodeListener::authenticates).isPresent() || protectsClients();
     }
 
+    /// Whether other nodes need credentials when `protecting` provides the protection.
+    boolean authenticatesPeers(NodeListener protecting) {
+        return protecting.usesSasl() || requiresCertificate(protecting);
+    }
+
     /// Whether other nodes must present a certificate when `tls` provides the protection. Without
     /// SASL that can be necessary although `ssl.client.auth` is `none`: this port also carries the
     /// records that the client listeners protect.

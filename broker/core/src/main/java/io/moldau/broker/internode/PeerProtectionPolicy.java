@@ -86,7 +86,7 @@ public record PeerProtectionPolicy(
                             + ADD_SECRET);
         }
         return inputs.listener()
-                .filter(listener -> !listener.usesSasl() && !inputs.requiresCertificate(listener))
+                .filter(listener -> !inputs.authenticatesPeers(listener))
                 .filter(listener -> credentialError.apply(listener).isEmpty())
                 .map(USE_LISTENER::formatted);
     }
@@ -190,7 +190,7 @@ public record PeerProtectionPolicy(
         if (listener.usesSasl()) {
             requirements.add("this node's %s password".formatted(listener.mechanism()));
         }
-        boolean authenticates = !requirements.isEmpty();
+        boolean authenticates = inputs.authenticatesPeers(listener);
         var description =
                 "the port between nodes uses %s, is %s and requires %s"
                         .formatted(
