@@ -2,6 +2,7 @@ package io.moldau.broker.api;
 
 import io.moldau.broker.client.StandbyAccess;
 import io.moldau.broker.pair.WriteGate;
+import io.moldau.env.RepetitionLimiter;
 import io.moldau.metadata.ClusterImage;
 import io.moldau.metadata.link.Pairs;
 import io.moldau.proto.link.Link;
@@ -22,13 +23,14 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
 
 /// Moves the clients of a pair from a cluster that is not its primary to the one that is.
 ///
-/// An application is [disconnected][ApplicationRejection]. It then finds the primary among its
-/// bootstrap servers, as it must after a disaster. No client is sent to an address that it was not
-/// configured with, and none learns the leader epochs of a standby, which would make the primary's
-/// look stale.
+/// To an application, the cluster looks stopped: its connections are closed, already at
+/// ApiVersions. It then finds the primary among its bootstrap servers, as it must after a disaster.
+/// No client is sent to an address that it was not configured with, and none learns the leader
+/// epochs of a standby, which would make the primary's look stale.
 ///
 /// [Administrators][StandbyAccess] are served. They do not move to the other cluster, so their
 /// writes get an error that they do not retry. That only explains the fence, and does not enforce
@@ -66,7 +68,7 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
             return isOfMember(request) ? response.thenApply(PairHandler::withRejoin) : response;
         }
         if (!isServed(context.clientId(), link)) {
-            return ApplicationRejection.handle(handler, context, request, link);
+            return disconnect(context, link);
         }
         boolean isWrite = isRetriedWrite(request);
         var refusal = isWrite || asksForRole(context) ? gate.check(link) : null;
@@ -118,6 +120,19 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
                 || (StandbyAccess.isReader(clientId) && Pairs.is(link, PairRole.STANDBY));
     }
 
+    private CompletableFuture<S> disconnect(RequestContext context, Link link) {
+        RepetitionLimiter.atInfo(
+                        LoggerFactory.getLogger(PairHandler.class),
+                        "disconnecting an application: this cluster is not the primary; to read it, use a client.id that begins with moldau-",
+                        context.clientId())
+                .addKeyValue("link", link.getName())
+                .addKeyValue("clientId", context.clientId())
+                .addKeyValue("client", context.connection().clientAddress())
+                .log();
+        context.connection().close();
+        return CompletableFuture.completedFuture(null);
+    }
+
     /// Returns true if the fence would reject the request with a retriable error.
     private boolean isRetriedWrite(Q request) {
         return switch (key()) {
@@ -138,7 +153,7 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
     private static boolean asksForRole(RequestContext context) {
         return context.apiKey() == ApiKeys.API_VERSIONS
                 && context.apiVersion() >= TAGGED_API_VERSIONS
-                && ApplicationRejection.hasLoggedIn(context);
+                && hasLoggedIn(context);
     }
 
     /// Java's admin client sends its default ID only after the login, and a token after
@@ -147,7 +162,13 @@ public final class PairHandler<Q extends ApiMessage, S extends ApiMessage>
         return context.clientId().isEmpty()
                 && (key() == ApiKeys.SASL_HANDSHAKE
                         || key() == ApiKeys.SASL_AUTHENTICATE
-                        || (key() == ApiKeys.API_VERSIONS
-                                && !ApplicationRejection.hasLoggedIn(context)));
+                        || (key() == ApiKeys.API_VERSIONS && !hasLoggedIn(context)));
+    }
+
+    private static boolean hasLoggedIn(RequestContext context) {
+        return context.connection()
+                .saslAuthenticator()
+                .map(login -> login.isAuthenticated())
+                .orElse(true);
     }
 }

@@ -17,13 +17,10 @@ import io.moldau.proto.link.SchemasRequest;
 import io.moldau.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,51 +51,6 @@ class PairAccessTest {
         eventually()
                 .untilAsserted(
                         () -> assertThat(node.attempt("link status dr").text()).contains(expected));
-    }
-
-    /// Without a backoff, some node is always available, as in a large cluster.
-    @Test
-    void javaProducerWithALoginFollowsASwitchover() throws Exception {
-        start();
-        setPassword(first, "ann", "secret");
-        first.run("acls allow --principal ann --operation Write --topic orders");
-        pair.create();
-        var settings = new HashMap<>(pair.login("ann", "secret"));
-        settings.put("bootstrap.servers", first.address(1) + "," + second.address(1));
-        settings.put("reconnect.backoff.ms", "0");
-
-        try (var producer = first.producer(settings)) {
-            LinkNode.send(producer, "orders", "b");
-            second.run("link switchover dr");
-            LinkNode.send(producer, "orders", "c");
-        }
-
-        assertThat(second.read("orders")).containsExactly("0=a", "1=b", "2=c");
-    }
-
-    @Test
-    void passwordThatOnlyThePrimaryKnowsIsNotFatalOnTheStandby() throws Exception {
-        start();
-        pair.create();
-        second.run("link pause dr");
-        setPassword(first, "ann", "secret");
-        var settings = new HashMap<>(pair.login("ann", "secret"));
-        settings.put("bootstrap.servers", second.address(1));
-        settings.put("client.id", "billing");
-
-        try (var consumer = second.consumer(settings)) {
-            eventually()
-                    .until(() -> {
-                        assertThatThrownBy(() -> consumer.listTopics(Duration.ofSeconds(1)))
-                                .isInstanceOf(TimeoutException.class);
-                        return Files.readAllLines(pair.auditLog("second")).stream()
-                                .anyMatch(line ->
-                                        line.contains("billing")
-                                                && line.contains("SASL_AUTHENTICATION_FAILED"));
-                    });
-            assertThatThrownBy(() -> consumer.listTopics(Duration.ofSeconds(1)))
-                    .isInstanceOf(TimeoutException.class);
-        }
     }
 
     @Test

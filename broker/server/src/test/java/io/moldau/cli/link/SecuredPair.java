@@ -81,7 +81,7 @@ final class SecuredPair implements AutoCloseable {
                 .get();
     }
 
-    Map<String, String> login(String user, String password) {
+    private Map<String, String> login(String user, String password) {
         return Map.of(
                 "security.protocol",
                 "SASL_SSL",

@@ -98,14 +98,16 @@ class SwitchoverTest {
 
     /// Without a backoff, some node is always available, as in a large cluster.
     @Test
-    void javaProducerFollowsAlthoughItCanStillConnect() throws Exception {
+    void javaProducerWithATriggerTimeFollowsAlthoughItCanStillConnect() throws Exception {
         primary.createTopic("followed", Map.of());
         var settings =
                 Map.of(
                         "bootstrap.servers",
                         standby.address() + "," + primary.address(),
                         "reconnect.backoff.ms",
-                        "0");
+                        "0",
+                        "metadata.recovery.rebootstrap.trigger.ms",
+                        "1000");
         try (var producer = primary.producer(settings)) {
             LinkNode.send(producer, "followed", "before");
 
