@@ -8,6 +8,7 @@ import io.moldau.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -82,7 +83,7 @@ class AssembledClassesIT {
         var compiled = new ProcessBuilder(line).redirectErrorStream(true).start();
 
         // when
-        var assembled = CliInvocation.run(SIMULATION.toArray(String[]::new));
+        var assembled = CliInvocation.run(Duration.ofMinutes(5), SIMULATION.toArray(String[]::new));
 
         // then
         var expected = new String(compiled.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
