@@ -54,6 +54,14 @@ class SimulationTest {
         assertThat(failure.orElseThrow().failure()).contains("before the batch with sequence 0");
     }
 
+    /// In this seed, a follower joins the ISR before it has fetched the marker.
+    @Test
+    void newLeadersMarkerIsNotTakenForTheLostRecordAtItsOffset() {
+        var scenario = Scenario.of(720_270_110_007_342L, Set.of());
+
+        assertThat(Simulation.run(scenario, MutationHooks.PRODUCTION, false).failure()).isNull();
+    }
+
     @Test
     void sameSeedProducesSameHistory() {
         for (int seed = 1; seed <= 40; seed++) {
