@@ -34,12 +34,12 @@
             <id>default-test</id>
             <configuration><excludedGroups>alone,${excludedGroups}</excludedGroups></configuration>
           </execution>
-          <!-- Runs after the other tests, which would change what it counts. -->
+          <!-- These tests run afterwards in a new JVM, because the others would change what they count. -->
           <execution>
             <id>alone</id>
             <goals><goal>test</goal></goals>
             <configuration>
-              <includes><include>**/RequestCostsTest.java</include></includes>
+              <includes><include>**/RequestCostsTest.java</include><include>**/StateHeapTest.java</include></includes>
               <groups>alone</groups>
               <forkCount>1</forkCount>
             </configuration>

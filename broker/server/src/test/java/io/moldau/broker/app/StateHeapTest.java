@@ -112,8 +112,10 @@ class StateHeapTest {
                                 .hasMessageContaining("Node 2 has no memory"));
     }
 
+    /// Needs a new JVM: what earlier tests still hold could be freed between the two measurements.
     @Test
     @Tag(Tier.FULL)
+    @Tag("alone")
     void aReplicaIsCountedWithAboutItsHeap() throws Exception {
         start(1, Map.of());
         create(new NewTopic("first", 100, (short) 1));
